@@ -12,6 +12,9 @@ import java.time.Duration;
  *   <li>An operator releases the lock. Another program may get the lock before this client finds out.
  * </ul>
  *
+ * <p>A <em>stop</em> looks like a loss to {@link #isHeld}, {@link #remaining}, {@link #waitLost} and {@link #onLost}, but the lock stays safe
+ * while the work ends. The client asks for a stop when it closes, and when a candidacy ends.
+ *
  * <p>Close the hold even if the lock was lost. Otherwise the next holder may have to wait up to a second longer, plus any lock-delay.
  *
  * <p>Send the {@link #token} with each write, so that the protected resource can reject writes from a former holder. Checking
@@ -48,8 +51,8 @@ public interface Hold extends AutoCloseable {
      * Sleeps until the lock is lost or closed, or until the timeout elapses. Use it instead of {@code Thread.sleep} while you hold the
      * lock.
      *
-     * <p>Inside {@link LeaderWork#lead}, losing the lock also interrupts the thread. This method then clears the interrupt and returns true
-     * instead of throwing.
+     * <p>Inside {@link LeaderWork#lead}, this method takes the interrupt of the loss or stop that it reports, and returns true instead of
+     * throwing.
      *
      * @return true if the lock is lost or closed; false if the timeout elapsed first
      */
@@ -65,10 +68,11 @@ public interface Hold extends AutoCloseable {
     void onLost(Runnable listener);
 
     /**
-     * Releases the lock, and waits up to 10 s for the cell to confirm. On an event loop, the release starts but this method does not wait.
+     * Releases the lock, and waits about 2 s at most for a silent cell. On an event loop, the release starts but this method does not wait.
      * An unconfirmed release is retried in the background. A second call does nothing.
      *
-     * @throws LockLostException if the lock was lost before this call, which means that some of your work may have run without the lock
+     * @throws LockLostException if the lock was lost before this call, so that some of your work may have run without it. Also if the program
+     *     has seen a stop, because the work may have quit halfway
      */
     @Override
     void close();

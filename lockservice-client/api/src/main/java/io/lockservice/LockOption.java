@@ -51,7 +51,8 @@ public interface LockOption {
 
     /**
      * Sets how long a leader keeps its lock after it was asked to stop, if its work has not ended. It always has the rest of the lease,
-     * which is the default for elections. Shards have 30 s. A client that closes waits for its own timeout instead.
+     * which is the default for elections. Shards have 30 s. When the client closes, the leader has at least the client's
+     * timeout. A step gets half of this time before it is interrupted.
      */
     static LockOption stopTimeout(Duration timeout) {
         return new Options.StopTimeout(timeout);

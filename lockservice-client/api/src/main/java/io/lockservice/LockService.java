@@ -270,9 +270,19 @@ public interface LockService extends AutoCloseable {
     AsyncLockService async();
 
     /**
-     * Shuts the client down. The shutdown tells holders and leaders that their locks are lost, and ends waits, registrations and
-     * watches. Reads and writes still work until the holders have stopped, so that they can save their state. Then the client releases
-     * the locks, and all calls fail with the code {@code closed}.
+     * Returns a valid name in {@code directory} for any key, such as a URL. Slashes, control characters and {@code %} become {@code %} and
+     * two hex digits, so different keys have different names.
+     *
+     * @throws IllegalArgumentException if the key is empty, or has more than 255 bytes in that form. Use its hash then
+     */
+    default String nameOf(String directory, String key) {
+        throw Providers.missing(this);
+    }
+
+    /**
+     * Shuts the client down. The shutdown asks holders and leaders to stop, and ends waits, registrations and watches. Reads and writes
+     * still work until the holders have stopped, so that they can save their state. A block that does not look at its hold runs to its end
+     * as usual. Then the client releases the locks, and all calls fail with the code {@code closed}.
      *
      * <p>The client keeps renewing the lease while it waits for the program to close each {@link Hold}. The wait depends on who took the
      * lock:
@@ -280,13 +290,12 @@ public interface LockService extends AutoCloseable {
      * <ul>
      *   <li>the thread that calls this method: no wait;
      *   <li>a thread that has since ended, or a caller of {@link #async()}: up to one second;
-     *   <li>any other thread: up to the client's {@linkplain Builder#timeout timeout}.
+     *   <li>any other thread: up to the client's {@linkplain Builder#timeout timeout}, or the longest {@link LockOption#stopTimeout}.
      * </ul>
      *
-     * <p>If a hold is not closed in time, its lock stays until the lease expires.
+     * <p>If a hold is not closed in time, a warning names it, and its lock stays until the lease expires.
      *
-     * <p>This method blocks for at most 10 s, even if the shutdown takes longer. If called on an event loop, from a listener or from a
-     * leader's work, it starts the shutdown and returns at once.
+     * <p>If called on an event loop, from a listener or from a leader's work, this method starts the shutdown and returns at once.
      */
     @Override
     void close();

@@ -26,7 +26,7 @@ public interface Registration extends AutoCloseable {
     }
 
     /**
-     * Deregisters the instance, and waits up to 10 s for the cell to confirm. On an event loop, the deregistration starts but this method
+     * Deregisters the instance, and waits up to the client's timeout for the cell to confirm. On an event loop, the deregistration starts but this method
      * does not wait. A second call does nothing.
      */
     @Override

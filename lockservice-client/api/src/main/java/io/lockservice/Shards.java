@@ -31,7 +31,7 @@ public interface Shards extends AutoCloseable {
      */
     CompletableFuture<Void> setWeight(int weight);
 
-    /** Leaves the group, and waits up to 10 s for the work to end. Called by the work or by a listener, it does not wait. */
+    /** Leaves the group, and waits for the work to end, up to its stop time. Called by the work or by a listener, it does not wait. */
     @Override
     void close();
 }

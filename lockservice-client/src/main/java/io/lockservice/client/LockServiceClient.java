@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
@@ -67,7 +68,7 @@ import org.jspecify.annotations.Nullable;
  * such as elections. If your code hangs while a recipe is closing, the locks stay held until their leases expire.
  *
  * <p>The client's threads are daemon threads, as are the threads that its callbacks start. However, each of the following keeps the JVM
- * alive for up to 10 s:
+ * alive for as long as {@link #close} would wait:
  *
  * <ul>
  *   <li>a {@code close()} that is finishing in the background;
@@ -127,7 +128,7 @@ public final class LockServiceClient implements AutoCloseable {
         this.ownedVertx = ownedVertx;
         this.ownedThreadLoop = loop instanceof ThreadLoop thread ? thread : null;
         this.vertxLoop = loop instanceof VertxLoop ofVertx ? ofVertx : null;
-        this.closing = new Closing(this.loop, ownedVertx != null || ownedThreadLoop != null);
+        this.closing = new Closing(this.loop, failover.retries(), ownedVertx != null || ownedThreadLoop != null);
         this.host = options.host();
     }
 
@@ -394,6 +395,21 @@ public final class LockServiceClient implements AutoCloseable {
         loop.execute(() -> closeHooks.add(closer));
     }
 
+    /**
+     * Ends the elections and shard ownerships of this client, but not its latches, and waits for them as their {@code close()} does.
+     *
+     * @hidden
+     */
+    public void closeElections() {
+        closing.closeWithCallbacks(
+                "the elections",
+                () -> Future.join(List.copyOf(closeHooks).stream()
+                                .filter(Closing.OfElection.class::isInstance)
+                                .map(Supplier::get)
+                                .toList())
+                        .mapEmpty());
+    }
+
     /** Removes an action that {@link #addCloser} added. */
     public void removeCloser(Supplier<Future<Void>> closer) {
         loop.execute(() -> closeHooks.remove(closer));
@@ -463,8 +479,8 @@ public final class LockServiceClient implements AutoCloseable {
             for (Session session : sessions) {
                 if (session.hasUnfinishedWork()) {
                     // After its wait for the work, a recipe releases the locks that are not in use.
-                    leftMs = Math.max(
-                            leftMs, settings.operationTimeoutMs() + retries().patienceMs());
+                    long workMs = Math.max(settings.operationTimeoutMs(), closing.workLeftMs());
+                    leftMs = Math.max(leftMs, workMs + retries().patienceMs());
                 } else {
                     session.stopRenewal();
                 }
@@ -507,23 +523,34 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop or in a callback from this client, it
-     * starts the shutdown and returns at once.
+     * Starts {@link #shutdown}, and waits for it to complete: up to the operation timeout, or as long as leaders and holders may take to
+     * stop. If called on an event loop or in a callback from this client, it starts the shutdown and returns at once.
      */
     @Override
     public void close() {
-        Future<Void> end = startShutdown();
-        if (!closing.await(end.toCompletionStage().toCompletableFuture(), !UserCode.isCaller())) {
+        awaitEnd(startShutdown().toCompletionStage().toCompletableFuture());
+    }
+
+    /**
+     * Same as {@link #close}, but this client stays open until {@code first} has ended. That begins on the loop.
+     *
+     * @hidden
+     */
+    public void closeAfter(Supplier<Future<Void>> first) {
+        awaitEnd(closing.begin(() -> first.get().transform(ignored -> startShutdown())));
+    }
+
+    private void awaitEnd(CompletableFuture<Void> end) {
+        if (!closing.await(end, !UserCode.isCaller())) {
             // Sessions that could not be closed end when their leases do.
-            PlainLog.of(LockServiceClient.class)
-                    .log(System.Logger.Level.DEBUG, "the client did not close in order", end.cause());
-        } else if (vertxLoop != null && end.isComplete() && !UserCode.isCaller() && !Closing.isOnEventLoop()) {
+            PlainLog.of(LockServiceClient.class).log(System.Logger.Level.DEBUG, "the client did not close in order");
+        } else if (vertxLoop != null && end.isDone() && !UserCode.isCaller() && !Closing.isOnEventLoop()) {
             vertxLoop.awaitThreads();
         }
     }
 
     /**
-     * Waits up to 10 s for a recipe, such as an election, to shut down. {@code end} is the future of that shutdown. An interrupt ends the
+     * Waits as {@link #close} does for a recipe, such as an election, to shut down. {@code end} is the future of that shutdown. An interrupt ends the
      * wait only if it arrives during this call.
      *
      * <p>On a Vert.x thread or in a callback from this client, this method returns at once, because a wait could block the shutdown itself.

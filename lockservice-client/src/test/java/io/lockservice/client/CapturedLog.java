@@ -1,7 +1,7 @@
 package io.lockservice.client;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -9,7 +9,7 @@ import java.util.logging.Logger;
 /** What a class logs until this is closed. */
 public final class CapturedLog extends Handler implements AutoCloseable {
     private final Logger logger;
-    private final List<String> messages = new ArrayList<>();
+    private final List<String> messages = new CopyOnWriteArrayList<>();
 
     /** Listens to {@code type} from now on. */
     public CapturedLog(Class<?> type) {

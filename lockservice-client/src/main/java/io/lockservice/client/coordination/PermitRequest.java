@@ -6,6 +6,7 @@ import io.lockservice.client.LockHeldException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
+import io.lockservice.client.internal.Retries;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
@@ -57,6 +58,7 @@ public final class PermitRequest extends PendingLock {
     private @Nullable Waiting<Void> freeSlotWait;
     private Loop.@Nullable Timer waitTimer;
     private @Nullable Long retriesStartedAtNanos;
+    private boolean isWaitOver;
     private boolean hasEnded;
 
     PermitRequest(Session session, String name, PermitOptions options) {
@@ -84,8 +86,9 @@ public final class PermitRequest extends PendingLock {
         begin(() -> {
             sessionSemaphore = SessionSemaphore.enter(session, nodes.get());
             Duration wait = options.waitTime();
-            if (wait != null && !hasZeroWait()) {
-                waitTimer = loop.after(wait.toMillis(), this::onWaitTimeout);
+            isWaitOver = wait != null && wait.isZero();
+            if (wait != null && !isWaitOver) {
+                waitTimer = loop.after(wait.toMillis(), () -> onWaitOver(-1));
             }
             PermitRounds.add(this);
         });
@@ -101,9 +104,9 @@ public final class PermitRequest extends PendingLock {
         return !hasEnded && !sessionSemaphore().queued().contains(this);
     }
 
-    /** Whether the wait time is zero, as in {@code tryAcquire}. */
+    /** Whether no time to wait is left, as in {@code tryAcquire}. */
     boolean hasZeroWait() {
-        return options.waitTime() != null && options.waitTime().isZero();
+        return isWaitOver;
     }
 
     /**
@@ -193,7 +196,19 @@ public final class PermitRequest extends PendingLock {
         return request;
     }
 
-    private void onWaitTimeout() {
+    /** A request that is not in the queue has not learnt yet whether a permit is free. It goes on while the cell answers this client. */
+    private void onWaitOver(long answersBefore) {
+        Retries retries = session.client().retries();
+        long answers = retries.answers();
+        if (isNotYetQueued() && answers != answersBefore) {
+            isWaitOver = true;
+            waitTimer = loop.after(retries.patienceMs(), () -> onWaitOver(answers));
+        } else {
+            failAsBusy();
+        }
+    }
+
+    private void failAsBusy() {
         Future<List<Reply.Holder>> holders = sessionSemaphore().holders();
         // Use a short timeout: the holders are needed only for the exception. The caller's wait time is already up, so
         // the request must fail promptly even if the cell does not respond.

@@ -32,6 +32,10 @@ final class Callbacks {
         this.loop = loop;
     }
 
+    boolean isOfLatch() {
+        return candidate instanceof LeaderLatch.ListenerCandidate;
+    }
+
     /** One leadership. {@code onFailure} runs on the loop if the candidate throws. */
     Term term(Leadership leadership, Consumer<Throwable> onFailure) {
         return new Term(leadership, onFailure);

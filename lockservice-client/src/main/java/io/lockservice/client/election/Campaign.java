@@ -72,8 +72,10 @@ public final class Campaign {
     private final Work work;
     private final System.Logger log;
     private final Backoff pauses;
+    private final CandidateCounts counts;
     private final Promise<Void> done = Promise.promise();
     private @Nullable LockWait waiting;
+    private boolean isStanding;
     private boolean isLeading;
     private boolean isEnding;
     private int failedWaits;
@@ -89,10 +91,14 @@ public final class Campaign {
         this.work = work;
         this.log = log;
         this.pauses = retries.backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
+        this.counts = CandidateCounts.of(sessions.client());
     }
 
     /** Completes when the candidacy and its last term have ended. Fails with the error that has ended it. */
     public Future<Void> begin() {
+        counts.standing().incrementAndGet();
+        isStanding = true;
+        done.future().onComplete(ended -> stopStanding());
         queue();
         return done.future();
     }
@@ -100,11 +106,19 @@ public final class Campaign {
     /** Begins no further term. The caller stops the work of the present one. Completes when the cell has removed the queue entry. */
     public Future<Void> end() {
         isEnding = true;
+        stopStanding();
         Future<Void> left = waiting == null ? Future.succeededFuture() : waiting.cancel(new CancellationException());
         if (!isLeading) {
             done.tryComplete();
         }
         return left;
+    }
+
+    private void stopStanding() {
+        if (isStanding) {
+            isStanding = false;
+            counts.standing().decrementAndGet();
+        }
     }
 
     private void queue() {
@@ -120,6 +134,7 @@ public final class Campaign {
             done.tryComplete();
         } else if (isTemporary || endsAt == EndsAt.NO_ERROR) {
             failedWaits++;
+            counts.refusals().addAndGet(isTemporary ? 0 : 1);
             if (!wanted.tell(failure)) {
                 retries.report(log, "still a candidate for " + wanted.name(), failure, failedWaits);
             }
@@ -131,12 +146,14 @@ public final class Campaign {
 
     private void lead(HeldLock lock) {
         isLeading = true;
+        counts.leading().incrementAndGet();
         failedWaits = 0;
         long startNanos = loop.nanoTime();
         log.log(System.Logger.Level.INFO, "leads " + wanted.name() + " with token " + lock.token());
         Term term = new Term(lock);
         work.lead(term).onComplete((again, failure) -> {
             isLeading = false;
+            counts.leading().decrementAndGet();
             term.ends(failure == null ? "its work has ended" : "its work has failed");
             if (loop.nanoTime() - startNanos >= LONG_TERM_NANOS) {
                 failedTerms = 0;

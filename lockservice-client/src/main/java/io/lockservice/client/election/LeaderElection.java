@@ -8,6 +8,7 @@ import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.internal.Closing;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.lock.HeldLock;
@@ -52,7 +53,7 @@ public final class LeaderElection implements AutoCloseable {
     private final @Nullable Session borrowedSession;
     private final Campaign campaign;
     private final Promise<Void> closeResult = Promise.promise();
-    private final Supplier<Future<Void>> clientCloseHook = this::closeOnLoop;
+    private final Supplier<Future<Void>> clientCloseHook;
 
     private boolean isClosed;
 
@@ -71,6 +72,8 @@ public final class LeaderElection implements AutoCloseable {
         this.name = name;
         this.options = options;
         this.callbacks = callbacks;
+        // The program works under a latch on threads of its own, and only it knows when they have stopped.
+        this.clientCloseHook = callbacks.isOfLatch() ? this::closeOnLoop : (Closing.OfElection) this::closeOnLoop;
         this.sessions = new SessionKeeper(client, options.session(), new SessionWatcher());
         LockOptions lock = LockOptions.exclusive().withNote(options.note()).withOwnActor();
         this.campaign = new Campaign(
@@ -169,7 +172,7 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /**
-     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop or in the candidate's methods, it
+     * Starts {@link #shutdown}, and waits for it as long as the work may take to stop. If called on an event loop or in the candidate's methods, it
      * starts the shutdown and returns at once.
      */
     @Override

@@ -229,7 +229,7 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop or in a listener, it starts the
+     * Starts {@link #shutdown}, and waits for it as long as the work may take to stop. If called on an event loop or in a listener, it starts the
      * shutdown and returns at once.
      */
     @Override
@@ -309,7 +309,7 @@ public final class LeaderLatch implements AutoCloseable {
         return true;
     }
 
-    private final class ListenerCandidate implements Candidate {
+    final class ListenerCandidate implements Candidate {
         private List<LatchListener> notifiedListeners = List.of();
 
         @Override

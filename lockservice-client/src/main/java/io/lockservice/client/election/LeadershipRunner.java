@@ -114,7 +114,7 @@ final class LeadershipRunner {
         Future<Void> released = vacant().transform(ignored -> release.get());
         Future.join(stopped, released).transform(ignored -> released).onComplete(over);
         // A candidate that takes longer than the lease to stop, or never stops, does not keep others from leading.
-        loop.within(session.remainingMs(), stopped).onComplete(waited -> {
+        session.client().closing().allowWork(session.remainingMs(), stopped).onComplete(waited -> {
             if (!stopped.isComplete() && !session.isRenewed()) {
                 // The cell ends the session later than this client's clock does, and the work may need that time.
                 session.leaveToExpire();

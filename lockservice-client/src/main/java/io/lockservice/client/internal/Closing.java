@@ -1,15 +1,14 @@
 package io.lockservice.client.internal;
 
+import io.lockservice.client.Loop;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.time.WatchedLoop;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.Arrays;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -19,36 +18,40 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What every {@code close()} of the client does: it waits up to 10 s for the end. If the caller must not wait, the JVM waits instead.
- * Thread-safe.
+ * What every {@code close()} of the client does: it waits for the end, up to the client's timeout. One that stops work also waits for the
+ * time that this work {@linkplain #allowWork has got}. If the caller must not wait, the JVM waits instead. Thread-safe.
  */
 public final class Closing {
     private static final System.Logger LOG = PlainLog.of(Closing.class);
-    private static final long MAX_WAIT_MS = 10_000;
     private static final long EXIT_CHECK_MS = 50;
     private static final long KEEPER_IDLE_MS = 20;
 
-    private final WatchedLoop loop;
-    private final Executor keeper;
-    private volatile @Nullable Thread closerOfClient;
+    /** The time for the releases after the work. */
+    private static final long RELEASE_MS = 2_000;
 
-    /** Closes on a loop of the program's own Vert.x. */
-    public Closing(WatchedLoop loop) {
-        this(loop, false);
-    }
+    private final WatchedLoop loop;
+    private final Retries retries;
+    private final Executor keeper;
+    private volatile long workEndNanos;
+    private volatile @Nullable Thread closerOfClient;
 
     /**
      * Closes on {@code loop}.
      *
      * @param isDaemon whether the loop runs on a daemon thread of the client. A program's own Vert.x keeps the JVM running itself
      */
-    public Closing(WatchedLoop loop, boolean isDaemon) {
+    public Closing(WatchedLoop loop, Retries retries, boolean isDaemon) {
         this.loop = loop;
+        this.retries = retries;
+        this.workEndNanos = loop.nanoTime();
         this.keeper = isDaemon
                 ? new ThreadPoolExecutor(
                         0, 1, KEEPER_IDLE_MS, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), Closing::keeper)
                 : wait -> {};
     }
+
+    /** Marks the closer of an election, which a framework may run before the others. */
+    public interface OfElection extends Supplier<Future<Void>> {}
 
     private static Thread keeper(Runnable waits) {
         Thread made = new Thread(waits, "lockservice-closing");
@@ -71,16 +74,29 @@ public final class Closing {
         return holder.equals(closer) || UserCode.isExiting(holder);
     }
 
-    /** Keeps the JVM from ending by itself until {@code end} is complete, but for 10 s at most. Returns at once. */
+    /** Gives work that was told to stop this much time, and lets a close wait for it. Completes when either has ended. On the loop. */
+    public Future<Void> allowWork(long stopMs, Future<?> work) {
+        if (!work.isComplete() && stopMs + RELEASE_MS > workLeftMs()) {
+            workEndNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(stopMs + RELEASE_MS);
+        }
+        return loop.within(stopMs, work);
+    }
+
+    /** How long the work that was told to stop may still take, with its releases. */
+    public long workLeftMs() {
+        return Loop.ceilMs(workEndNanos - loop.nanoTime());
+    }
+
+    /** Keeps the JVM from ending by itself until {@code end} is complete, but no longer than a close would wait. Returns at once. */
     public void keepJvmUntil(CompletableFuture<Void> end) {
-        long lastNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MS);
+        long lastNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(retries.operationTimeoutMs());
         // There may be too little memory to start the thread.
         UserCode.run(
                 "the thread that waits for a close",
                 () -> keeper.execute(() -> {
                     try {
-                        end.get(lastNanos - loop.nanoTime(), TimeUnit.NANOSECONDS);
-                    } catch (InterruptedException | ExecutionException | CancellationException | TimeoutException e) {
+                        waitFor(end, Loop.ceilMs(lastNanos - loop.nanoTime()), true);
+                    } catch (InterruptedException e) {
                         LOG.log(System.Logger.Level.DEBUG, "the JVM may end without the cell's confirmation", e);
                     }
                 }));
@@ -92,31 +108,49 @@ public final class Closing {
      * @param what for the log, such as "the lock of /ls/local/job"
      */
     public void close(String what, Supplier<Future<Void>> end) {
-        close(what, end, true);
+        warnUnless(await(begin(end), true, false), what);
     }
 
-    /** Same as {@link #close}, for something that ends only after its callbacks have returned. A callback does not wait. */
+    /** Same as {@link #close}, for something that ends only after the program's work. */
+    public void closeAfterWork(String what, Supplier<Future<Void>> end) {
+        warnUnless(await(begin(end), true), what);
+    }
+
+    /** Same as {@link #closeAfterWork}, but a callback does not wait, because it may be that work. */
     public void closeWithCallbacks(String what, Supplier<Future<Void>> end) {
-        close(what, end, !UserCode.isCaller());
+        warnUnless(await(begin(end), !UserCode.isCaller()), what);
     }
 
-    private void close(String what, Supplier<Future<Void>> end, boolean waits) {
+    /** Same as {@link #close}, for a thread that has more to do. It does not wait out an outage: the JVM does that instead. */
+    public void release(String lock, Supplier<Future<Void>> release) {
+        close("the lock of " + lock, () -> {
+            Future<Void> released = release.get();
+            return loop.within(retries.patienceMs(), released).compose(waited -> {
+                if (released.isComplete()) {
+                    return released;
+                }
+                keepJvmUntil(released.toCompletionStage().toCompletableFuture());
+                return Future.failedFuture(new TimeoutException());
+            });
+        });
+    }
+
+    /** Begins on the loop, because a result for the context of a Vert.x worker would wait for the worker. */
+    public CompletableFuture<Void> begin(Supplier<Future<Void>> end) {
         CompletableFuture<Void> closed = new CompletableFuture<>();
-        // Begun on the loop, because a result for the context of a Vert.x worker would wait for the worker.
         loop.execute(() -> Future.succeededFuture()
                 .compose(ignored -> end.get())
                 .onComplete(closed::complete, closed::completeExceptionally));
-        if (!await(closed, waits) && !loop.isExiting()) {
+        return closed;
+    }
+
+    private void warnUnless(boolean isClosed, String what) {
+        if (!isClosed && !loop.isExiting()) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "close() returns, but the cell has not confirmed the end of " + what
                             + "; it ends with the lease at the latest");
         }
-    }
-
-    /** Same as {@link #await(CompletableFuture, boolean)}, for a caller that may wait. */
-    public boolean await(CompletableFuture<Void> closed) {
-        return await(closed, true);
     }
 
     /**
@@ -126,20 +160,18 @@ public final class Closing {
      * @return false if closing failed or took too long
      */
     public boolean await(CompletableFuture<Void> closed, boolean mayWait) {
+        return await(closed, mayWait, true);
+    }
+
+    private boolean await(CompletableFuture<Void> closed, boolean mayWait, boolean outlastsWork) {
         if (!mayWait || loop.isCurrent() || isOnEventLoop()) {
             keepJvmUntil(closed);
             return true;
         }
-        CountDownLatch ended = new CountDownLatch(1);
-        CompletableFuture<Void> unused = closed.whenComplete((done, failure) -> ended.countDown());
         boolean interrupted = Thread.interrupted();
         try {
-            for (long waitedMs = 0; waitedMs < MAX_WAIT_MS; waitedMs += EXIT_CHECK_MS) {
-                if (ended.await(EXIT_CHECK_MS, TimeUnit.MILLISECONDS) || loop.isExiting()) {
-                    break;
-                }
-            }
-            return closed.isDone() && !closed.isCompletedExceptionally();
+            waitFor(closed, retries.operationTimeoutMs(), outlastsWork);
+            return hasSucceeded(closed);
         } catch (InterruptedException e) {
             interrupted = true;
             keepJvmUntil(closed);
@@ -149,6 +181,21 @@ public final class Closing {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    private void waitFor(CompletableFuture<Void> closed, long limitMs, boolean outlastsWork)
+            throws InterruptedException {
+        CountDownLatch ended = new CountDownLatch(1);
+        CompletableFuture<Void> unused = closed.whenComplete((done, failure) -> ended.countDown());
+        for (long waitedMs = 0; waitedMs < limitMs || (outlastsWork && workLeftMs() > 0); waitedMs += EXIT_CHECK_MS) {
+            if (ended.await(EXIT_CHECK_MS, TimeUnit.MILLISECONDS) || loop.isExiting()) {
+                return;
+            }
+        }
+    }
+
+    private static boolean hasSucceeded(CompletableFuture<Void> closed) {
+        return closed.isDone() && !closed.isCompletedExceptionally();
     }
 
     /** Knows the event loops of Netty and Reactor by name, because the client does not depend on these. */

@@ -39,6 +39,7 @@ public final class HeldLock implements AutoCloseable {
      */
     private volatile boolean wasToldNotHeld;
 
+    private volatile boolean isRevoked;
     private volatile long lostAtNanos;
 
     private volatile @Nullable LockServiceException lossReason;
@@ -50,7 +51,7 @@ public final class HeldLock implements AutoCloseable {
     private volatile boolean isReleaseInDoubt;
 
     /** Whether the client's loop has processed the release or the loss of this hold. */
-    private boolean isReleaseOrLossProcessed;
+    private volatile boolean isReleaseOrLossProcessed;
 
     /**
      * The request that releases the lock in the cell. Several holds can share one {@link SessionGrant}, and only the last to be released
@@ -248,6 +249,7 @@ public final class HeldLock implements AutoCloseable {
      */
     public void revoke() {
         if (!hasEnded()) {
+            isRevoked = true;
             ended = true;
             loss.happened(new LockServiceException("lock-lost", name() + " is given up, because its client closes"));
             loss.tellAll();
@@ -255,7 +257,20 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Starts {@link #release}, and waits up to 10 s for it to complete. If called on an event loop, it starts the release and returns at
+     * Whether work under this lock may end as usual: the lock is held, or only {@link #revoke} has ended it and the program has not noticed.
+     *
+     * @hidden
+     */
+    public boolean isSafeForWork() {
+        return isCertainlyHeld()
+                || (isRevoked
+                        && !isReleaseOrLossProcessed
+                        && session.state() == Session.State.SAFE
+                        && !countsLossAsNoticed());
+    }
+
+    /**
+     * Starts {@link #release}, and waits up to the client's timeout for it to complete. If called on an event loop, it starts the release and returns at
      * once.
      *
      * <p>This method throws if the lock was lost without the program noticing. A loss counts as noticed in any of these cases:

@@ -46,7 +46,7 @@ public final class HeldLocks implements AutoCloseable {
     }
 
     /**
-     * Starts {@link #release}, and waits up to 10 s for it to complete. If called on an event loop, it starts the release and returns at
+     * Starts {@link #release}, and waits up to the client's timeout for it to complete. If called on an event loop, it starts the release and returns at
      * once.
      *
      * @throws LockServiceException with the code {@code lock-lost}, as {@link HeldLock#close} does

@@ -124,7 +124,7 @@ public final class LockWait {
 
     /** Waits until enough of the lease is left. A holder would otherwise have to stop at once. */
     private Future<Session> renewed(Session session) {
-        if (isOver() || hasTime(session)) {
+        if (isOver() || hasTime(session) || session.state() == Session.State.EXPIRED) {
             return Future.succeededFuture(session);
         }
         Promise<Session> usable = Promise.promise();
@@ -171,7 +171,9 @@ public final class LockWait {
         if (isOver()) {
             return;
         }
-        if (hasLostPlace(failure)) {
+        if (failure instanceof SessionExpiredException && !sessions.replaces()) {
+            held.fail(failure);
+        } else if (hasLostPlace(failure)) {
             wanted.tell(failure);
             loop.after(retries.pauseMs(failures++), this::ask);
         } else if (goesOn(failure)) {

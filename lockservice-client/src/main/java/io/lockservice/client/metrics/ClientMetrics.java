@@ -2,6 +2,7 @@ package io.lockservice.client.metrics;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Session;
+import io.lockservice.client.election.CandidateCounts;
 import io.lockservice.client.node.CacheStats;
 import io.lockservice.client.node.ClientCaches;
 import io.lockservice.client.observe.ClientObserver;
@@ -17,6 +18,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
@@ -76,8 +78,24 @@ public final class ClientMetrics implements MeterBinder {
                     .tags(tags)
                     .description("Locks held now")
                     .register(registry);
+            registerCandidateMeters(CandidateCounts.of(client));
             registerCacheMeters(ClientCaches.of(client));
             registerNameRegistryGauges(ClientRegistries.of(client));
+        }
+
+        private void registerCandidateMeters(CandidateCounts counts) {
+            Gauge.builder(PREFIX + "candidates", counts.standing(), AtomicLong::get)
+                    .tags(tags)
+                    .description("Elections and shards for which this program stands, with those that it leads")
+                    .register(registry);
+            Gauge.builder(PREFIX + "candidates.leading", counts.leading(), AtomicLong::get)
+                    .tags(tags)
+                    .description("Elections and shards that this program leads")
+                    .register(registry);
+            FunctionCounter.builder(PREFIX + "candidates.refusals", counts.refusals(), AtomicLong::get)
+                    .tags(tags)
+                    .description("Refusals after which a candidate asks again, such as for a missing permission")
+                    .register(registry);
         }
 
         private void registerNameRegistryGauges(ClientRegistries of) {

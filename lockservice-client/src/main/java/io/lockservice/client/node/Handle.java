@@ -256,7 +256,7 @@ public final class Handle {
      * Closes the handle. Later calls fail with {@code handle-closed}. Calls in progress are not cancelled, but may fail because the handle
      * is closed. Locks stay held. An ephemeral node is deleted when nobody has it open any more.
      *
-     * <p>This method waits up to 10 s for the cell to confirm. On an event loop, it starts closing the handle and returns at once.
+     * <p>This method waits up to the client's timeout for the cell to confirm. On an event loop, it starts closing the handle and returns at once.
      *
      * @return a future that completes when the cell has answered or the session has ended. It never fails, because the client retries until
      *     then

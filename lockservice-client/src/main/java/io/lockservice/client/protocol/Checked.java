@@ -1,5 +1,6 @@
 package io.lockservice.client.protocol;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemException;
 import java.time.Duration;
@@ -17,6 +18,8 @@ public final class Checked {
 
     private static final String ROOT = "/ls/";
 
+    private static final int MOST_QUOTED = 200;
+
     private Checked() {}
 
     /**
@@ -33,10 +36,16 @@ public final class Checked {
             return name;
         } catch (ProblemException e) {
             throw new IllegalArgumentException(
-                    what + " has the name of a node, such as /ls/local/app/leader: "
+                    what + " has the name of a node, such as /ls/local/app/leader, not " + quoted(name) + ": "
                             + e.problem().detail(),
                     e);
         }
+    }
+
+    /** A name may come from data, so its line breaks must not reach a log. */
+    private static String quoted(String name) {
+        String start = name.length() > MOST_QUOTED ? name.substring(0, MOST_QUOTED) + "..." : name;
+        return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(start)) + '"';
     }
 
     /** Throws an {@link IllegalArgumentException} unless the cell accepts a lock-delay of this length. */

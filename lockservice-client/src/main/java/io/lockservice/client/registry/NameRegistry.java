@@ -241,7 +241,7 @@ public final class NameRegistry implements AutoCloseable {
     }
 
     /**
-     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop, it starts the shutdown and returns at
+     * Starts {@link #shutdown}, and waits up to the client's timeout for it to complete. If called on an event loop, it starts the shutdown and returns at
      * once.
      */
     @Override

@@ -19,6 +19,7 @@ import io.lockservice.WriteOption;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.internal.session.SessionKeeper;
+import io.lockservice.client.lock.AnyName;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Collection;
@@ -103,7 +104,7 @@ final class BlockingService implements LockService {
             calls.awaitResource("elect", name, candidacy::begin);
         } catch (InterruptedException e) {
             // The caller may go on to close what the work uses.
-            calls.client.closing().close("the candidacy for " + name, candidacy::end);
+            calls.client.closing().closeAfterWork("the candidacy for " + name, candidacy::end);
             throw e;
         }
     }
@@ -205,11 +206,16 @@ final class BlockingService implements LockService {
     }
 
     @Override
+    public String nameOf(String directory, String key) {
+        return AnyName.in(calls.fullName(directory).replaceFirst("/$", ""), key);
+    }
+
+    @Override
     public void close() {
+        Thread caller = Thread.currentThread();
         if (ownsClient) {
-            calls.client.close();
+            calls.client.closeAfter(() -> shutdown(caller));
         } else {
-            Thread caller = Thread.currentThread();
             calls.client.closing().closeWithCallbacks("the locks and registrations", () -> shutdown(caller));
         }
     }
@@ -218,36 +224,12 @@ final class BlockingService implements LockService {
         return shutdown(calls.client.closing().closerOfClient());
     }
 
-    /** Tells the work and serves it until it has ended. Then ends all requests, and releases. */
     private Future<Void> shutdown(@Nullable Thread caller) {
-        if (closed != null) {
-            return closed;
+        if (closed == null) {
+            closed = new Shutdown(calls, sessions, caller)
+                    .begin()
+                    .onComplete(ignored -> calls.client.removeCloser(closer));
         }
-        long timeoutMs = calls.client.retries().operationTimeoutMs();
-        List<ClientHold> holds = List.copyOf(calls.holds);
-        Future<?> work = Future.join(
-                holds.stream().map(hold -> hold.serviceCloses(caller)).toList());
-        Future<Void> resources = calls.loop.within(timeoutMs, calls.endResources());
-        Future<Void> released = calls.loop.within(timeoutMs, work).compose(ignored -> {
-            calls.endRequests();
-            return sessions.closeWhen(releaseUnused(holds));
-        });
-        // Until the work has stopped, a client that closes has to wait, or the leases would run out under it.
-        closed = Future.join(released, resources)
-                .<Void>mapEmpty()
-                .onComplete(ignored -> calls.client.removeCloser(closer));
         return closed;
-    }
-
-    /** The end of the session releases all locks with one write. But a session with running work is left to expire. */
-    private Future<Void> releaseUnused(List<ClientHold> holds) {
-        if (holds.stream().noneMatch(ClientHold::isInUse)) {
-            return Future.succeededFuture();
-        }
-        List<Future<Void>> releases = holds.stream()
-                .filter(hold -> !hold.isInUse())
-                .map(ClientHold::release)
-                .toList();
-        return calls.loop.within(calls.client.retries().patienceMs(), Future.join(releases));
     }
 }

@@ -6,8 +6,10 @@ import io.lockservice.client.Pending;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The boundary between the program's threads and the client's loop: calls cross it one way, results and callbacks the other. */
@@ -31,8 +34,19 @@ final class Calls {
     // Confined to the loop.
     final Set<ClientHold> holds = new LinkedHashSet<>();
     private final Set<Resource> open = new LinkedHashSet<>();
+    private final Set<Resource> elected = new LinkedHashSet<>();
+
+    /** The waits and watches, with the threads that have begun them. */
+    private final Map<Resource, Thread> ofThreads = new LinkedHashMap<>();
+
     private final Set<Call<?>> requests = new LinkedHashSet<>();
+    private Consumer<ClientHold> lateHolds = hold -> {};
+    private @Nullable Future<Void> electedEnded;
+    private boolean servesBlocks = true;
     private boolean isClosed;
+
+    /** The thread whose call the loop begins right now. */
+    private @Nullable Thread beginner;
 
     private volatile boolean isClosing;
 
@@ -139,20 +153,72 @@ final class Calls {
         open.add(resource);
     }
 
+    /** The same for a candidacy or a share of shards, which {@link #endElected} ends too. */
+    void keepElected(Resource resource) {
+        keep(resource);
+        elected.add(resource);
+    }
+
+    /** The same for a wait or a watch. It outlasts the first phase of a close if its thread {@linkplain #worksOn works on}. */
+    void keepForCaller(Resource resource) {
+        keep(resource);
+        if (beginner != null) {
+            ofThreads.put(resource, beginner);
+        }
+    }
+
     void forget(Resource resource) {
         open.remove(resource);
+        elected.remove(resource);
+        ofThreads.remove(resource);
     }
 
-    /** The first phase of a close: ends the resources, and refuses new ones. On the loop. */
-    Future<?> endResources() {
+    void checkTakesCandidates() {
+        if (isClosing || electedEnded != null) {
+            throw Failures.closed();
+        }
+    }
+
+    /** Ends the program's candidacies and shards, and refuses new ones. On the loop. */
+    Future<Void> endElected() {
+        if (electedEnded == null) {
+            electedEnded = endAll(elected.stream());
+        }
+        return electedEnded;
+    }
+
+    /** The first phase of a close: ends the resources, and refuses new ones. {@code granted} gets the locks that it still grants. On the loop. */
+    Future<Void> endResources(Consumer<ClientHold> granted) {
         isClosing = true;
-        return Future.join(List.copyOf(open).stream().map(Resource::end).toList());
+        lateHolds = granted;
+        return endAll(open.stream().filter(each -> !worksOn(ofThreads.get(each))));
     }
 
-    /** The second phase: ends the reads and writes, and refuses new ones. On the loop. */
-    void endRequests() {
+    /** Ends the waits and watches that the first phase has spared, and refuses new ones. On the loop. */
+    void endBlocks() {
+        servesBlocks = false;
+        endAll(ofThreads.keySet().stream());
+    }
+
+    /** The second phase: ends the reads, the writes and the resources that are left, and refuses all calls. On the loop. */
+    Future<Void> endRequests() {
         isClosed = true;
         List.copyOf(requests).forEach(Call::cancel);
+        // A candidacy is left only while its work hangs.
+        return endAll(open.stream().filter(each -> !(each instanceof Candidacy)));
+    }
+
+    private static Future<Void> endAll(Stream<Resource> resources) {
+        return Future.join(resources.toList().stream().map(Resource::end).toList())
+                .mapEmpty();
+    }
+
+    /** Whether the thread is inside a block whose locks are safe, and has not seen the request to stop. It can do all that it could before. */
+    private boolean worksOn(@Nullable Thread thread) {
+        List<ClientHold> own = thread == null || !servesBlocks
+                ? List.of()
+                : holds.stream().filter(each -> each.isOpenIn(thread)).toList();
+        return own.stream().anyMatch(ClientHold::isInUse) && own.stream().noneMatch(ClientHold::hasFailed);
     }
 
     boolean isClosing() {
@@ -168,6 +234,7 @@ final class Calls {
 
     private final class Call<T> {
         private final CompletableFuture<T> result = new CompletableFuture<>();
+        private final Thread caller = Thread.currentThread();
         private final boolean isRequest;
         private final Executor completer;
         private final UnaryOperator<Throwable> translation;
@@ -202,15 +269,20 @@ final class Calls {
         }
 
         private Pending<T> begin(Supplier<Pending<T>> call) {
+            beginner = caller;
             try {
-                return isRefused() ? Pending.failed(Failures.closed()) : call.get();
+                return isReachedByClose() && (isClosed || !worksOn(caller))
+                        ? Pending.failed(Failures.closed())
+                        : call.get();
             } catch (RuntimeException invalid) {
                 return Pending.failed(invalid);
+            } finally {
+                beginner = null;
             }
         }
 
         /** Whether the close has reached the phase that ends calls of this kind. */
-        private boolean isRefused() {
+        private boolean isReachedByClose() {
             return isRequest ? isClosed : isClosing;
         }
 
@@ -218,7 +290,10 @@ final class Calls {
             hasEnded = true;
             running = null;
             requests.remove(this);
-            boolean isEndedByClose = isRefused() && failure instanceof CancellationException;
+            if (value instanceof ClientHold hold) {
+                lateHolds.accept(hold);
+            }
+            boolean isEndedByClose = isReachedByClose() && failure instanceof CancellationException;
             completer.execute(() -> {
                 if (failure != null) {
                     result.completeExceptionally(

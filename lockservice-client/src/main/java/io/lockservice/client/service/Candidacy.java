@@ -29,7 +29,7 @@ final class Candidacy implements Resource, Campaign.Work {
     private @Nullable ClientHold leading;
     private @Nullable Throwable thrownByWork;
 
-    Candidacy(Locks locks, String name, LeaderWork<?> work, LockKind kind, Campaign.EndsAt endsAt) {
+    Candidacy(Locks locks, String name, LeaderWork<?> work, LockKind kind) {
         this.calls = locks.calls();
         this.name = name;
         this.work = work;
@@ -37,19 +37,23 @@ final class Candidacy implements Resource, Campaign.Work {
         this.campaign = new Campaign(
                 locks.sessions(),
                 kind.wanted(Checked.nodeName("an election", calls.fullName(name))),
-                endsAt,
+                kind.endsAt(),
                 this,
                 LOG);
     }
 
     static Candidacy of(Locks locks, String name, LeaderWork<?> work, List<LockOption> given) {
-        LockKind kind = LockKind.of(given, LockKind.Use.ELECTION);
-        return new Candidacy(
-                locks, name, work, kind, kind.retriesOnError() ? Campaign.EndsAt.REFUSAL : Campaign.EndsAt.ANY_ERROR);
+        return new Candidacy(locks, name, work, LockKind.of(given, LockKind.Use.ELECTION));
     }
 
     Pending<Void> begin() {
-        calls.keep(this);
+        if (kind.endsAt() == Campaign.EndsAt.NO_ERROR) {
+            // Nobody awaits its result, so it belongs to shards or to a framework, which end it in their own way.
+            calls.keep(this);
+        } else {
+            calls.checkTakesCandidates();
+            calls.keepElected(this);
+        }
         campaign.begin().onComplete((ended, failure) -> {
             calls.forget(this);
             done.complete(
@@ -66,7 +70,7 @@ final class Candidacy implements Resource, Campaign.Work {
         if (leading == null) {
             return Future.succeededFuture();
         }
-        leading.stop(calls.isClosing() ? ClientHold.CLIENT_CLOSED : "the candidacy has ended");
+        leading.stopLeading();
         // A shutdown hook that closes the client must not wait for the work that has started the hook.
         return leading.isLeaderExiting() ? leading.end() : done.future().otherwiseEmpty();
     }
@@ -85,7 +89,7 @@ final class Candidacy implements Resource, Campaign.Work {
         leading = hold;
         hold.watch();
         calls.offLoop(() -> thread.run(() -> {
-            if (hold.isHeld()) {
+            if (hold.lasts()) {
                 work.lead(hold);
             }
         }));
@@ -95,17 +99,32 @@ final class Candidacy implements Resource, Campaign.Work {
     }
 
     private Future<Boolean> handOver(Campaign.Term term, ClientHold hold, @Nullable Throwable thrown) {
-        boolean wasLost = hold.isLost();
+        boolean wasTold = hold.isTold();
         term.ends(thrown == null ? "its work has ended" : "its work has failed");
-        if (wasLost && thrown != null && !(thrown instanceof InterruptedException)) {
-            UserCode.run(
-                    "the log",
-                    () -> LOG.log(System.Logger.Level.WARNING, "the former leader of " + name + " has failed", thrown));
-        }
+        UserCode.run("the log", () -> warn(hold, wasTold, thrown));
         thrownByWork = thrown;
         return hold.end().transform(released -> {
             leading = null;
-            return wasLost || thrown == null ? Future.succeededFuture(wasLost) : Future.failedFuture(thrown);
+            return wasTold || thrown == null ? Future.succeededFuture(wasTold) : Future.failedFuture(thrown);
         });
+    }
+
+    /** Reports the ends of which neither the campaign nor its caller tells. */
+    private void warn(ClientHold hold, boolean wasTold, @Nullable Throwable thrown) {
+        if (wasTold && thrown instanceof InterruptedException) {
+            String advice =
+                    ". To finish a step at a stop, check the hold between steps, and keep each below half the stop time";
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "an interrupt has cut the work for " + name + " short" + (hold.isSafe() ? advice : ""));
+        } else if (wasTold && thrown != null) {
+            LOG.log(System.Logger.Level.WARNING, "the former leader of " + name + " has failed", thrown);
+        } else if (!wasTold && thrown == null && kind.endsAt() != Campaign.EndsAt.ANY_ERROR) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the work for " + name
+                            + " has returned, so this program is no longer a candidate. To go on leading, end the work with"
+                            + " hold.waitLost()");
+        }
     }
 }

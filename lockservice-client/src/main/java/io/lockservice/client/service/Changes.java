@@ -32,7 +32,7 @@ final class Changes<T> implements Subscription, Resource {
 
     /** Completes after the first call of the listener. Fails, and ends this object, if the source does not start. */
     Pending<Subscription> begin(Future<?> sourceStarted) {
-        calls.keep(this);
+        calls.keepForCaller(this);
         sourceStarted.onFailure(failure -> {
             firstCall.tryFail(failure);
             end();

@@ -2,12 +2,14 @@ package io.lockservice.client.service;
 
 import io.lockservice.Hold;
 import io.lockservice.LockLostException;
+import io.lockservice.LockService;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Sequencer;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.internal.Closing;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.HeldLocks;
 import io.lockservice.client.observe.UserCode;
@@ -16,9 +18,8 @@ import io.lockservice.client.time.Lease;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * only when the session has expired. Thread-safe.
  */
 final class ClientHold implements Hold, Resource {
-    static final String CLIENT_CLOSED = "its client was closed";
+    private static final System.Logger LOG = PlainLog.of(LockService.class);
 
     private final Calls calls;
     private final String name;
@@ -38,17 +39,13 @@ final class ClientHold implements Hold, Resource {
     private final long marginNanos;
     private final LockKind kind;
     private final @Nullable LeaderThread leader;
-    private final CountDownLatch over = new CountDownLatch(1);
-
-    // This object's monitor guards these three.
-    private final List<Runnable> listeners = new ArrayList<>();
-    private @Nullable String loss;
-    private boolean isClosed;
+    private final HoldEnd end;
 
     // Confined to the loop.
     private Loop.@Nullable Timer timer;
     private final Promise<Void> closed = Promise.promise();
     private @Nullable Thread taker;
+    private long stopEndNanos;
     private final Promise<Void> gone = Promise.promise();
     private Future<Void> work = gone.future();
 
@@ -69,6 +66,8 @@ final class ClientHold implements Hold, Resource {
         this.session = lock.session();
         this.marginNanos = TimeUnit.MILLISECONDS.toNanos(Lease.stopMarginMs(session.leaseMs()));
         this.kind = kind;
+        this.end = new HoldEnd(calls::offLoop, leader);
+        this.stopEndNanos = calls.loop.nanoTime();
     }
 
     /** Begins to look for a loss, on the loop. */
@@ -77,7 +76,7 @@ final class ClientHold implements Hold, Resource {
         SessionListener jeopardy = new SessionListener() {
             @Override
             public void jeopardy(Session doubtful) {
-                remainingNanos();
+                safeNanos();
             }
         };
         session.addOwnListener(jeopardy);
@@ -109,7 +108,8 @@ final class ClientHold implements Hold, Resource {
      * only the stop margin. Either way the lock stays in the cell until the hold is closed or the lease runs out.
      */
     Future<Void> serviceCloses(@Nullable Thread closer) {
-        stop(CLIENT_CLOSED);
+        long stopMs = Math.max(kind.stopMs(), calls.client.retries().operationTimeoutMs());
+        stop("its client was closed", stopMs, stopMs / 2);
         if (isLeaderExiting() || (taker != null && Closing.waitsForClose(taker, closer))) {
             work = Future.succeededFuture();
         } else if (leader != null) {
@@ -128,6 +128,16 @@ final class ClientHold implements Hold, Resource {
         return !work.isComplete();
     }
 
+    /** What is left of the time that the work has got to stop. On the loop. */
+    long stopLeftMs() {
+        return Loop.ceilMs(stopEndNanos - calls.loop.nanoTime());
+    }
+
+    /** Whether this hold is open, and that thread works under it. On the loop. */
+    boolean isOpenIn(Thread thread) {
+        return !end.isClosed() && (leader == null ? thread.equals(taker) : leader.is(thread));
+    }
+
     /** Releases the lock in the cell. A later {@link #close} still reports the loss. */
     Future<Void> release() {
         return several == null ? lock.release() : several.release();
@@ -144,13 +154,13 @@ final class ClientHold implements Hold, Resource {
     }
 
     /** Whether this hold is open, and at least as strong as a lock in that mode. */
-    synchronized boolean covers(LockMode mode) {
-        return !isClosed && (lock.mode() == LockMode.EXCLUSIVE || mode == LockMode.SHARED);
+    boolean covers(LockMode mode) {
+        return !end.isClosed() && (lock.mode() == LockMode.EXCLUSIVE || mode == LockMode.SHARED);
     }
 
     private void lookAtLease() {
-        long nanos = remainingNanos();
-        if (nanos > 0) {
+        long nanos = safeNanos();
+        if (end.needsLock()) {
             timer = calls.loop.after(TimeUnit.NANOSECONDS.toMillis(nanos), this::lookAtLease);
         }
     }
@@ -182,48 +192,53 @@ final class ClientHold implements Hold, Resource {
 
     @Override
     public boolean isHeld() {
-        boolean isHeld = remainingNanos() > 0;
-        if (!isHeld && leader != null) {
-            leader.notices();
-        }
-        return isHeld;
+        safeNanos();
+        return !end.look();
+    }
+
+    /** Same as {@link #isHeld}, for the client itself. It does not count as the program's look. */
+    boolean lasts() {
+        safeNanos();
+        return !end.isOver();
     }
 
     @Override
     public Duration remaining() {
-        return Duration.ofNanos(remainingNanos());
+        long nanos = safeNanos();
+        return end.look() ? Duration.ZERO : Duration.ofNanos(nanos);
     }
 
-    private long remainingNanos() {
+    /** How long the lock is safe without a renewal. If it is no longer, this reports the loss. */
+    private long safeNanos() {
         long nanos = session.remainingNanos() - marginNanos;
         if (several == null ? lock.isOver() : all.stream().anyMatch(HeldLock::isOver)) {
             lose("its session has ended, or an operator has released it");
         } else if (nanos <= 0) {
             lose("the client could not renew its lease in time");
         }
-        return over.getCount() == 0 ? 0 : nanos;
+        return nanos;
     }
 
     @Override
     public boolean waitLost(Duration timeout) throws InterruptedException {
         try {
-            if (isHeld() && !over.await(Checked.wait(timeout).toNanos(), TimeUnit.NANOSECONDS) && isHeld()) {
-                return false;
+            if (isHeld()) {
+                end.await(Checked.wait(timeout).toNanos());
             }
         } catch (InterruptedException e) {
-            if (!isFormerLeader()) {
+            if (isHeld() || !takesInterrupt()) {
                 throw e;
             }
         }
-        if (isFormerLeader()) {
-            // The work knows of the loss now, so the interrupt would only break its cleanup.
-            Thread.interrupted();
+        if (isHeld()) {
+            return false;
         }
+        takesInterrupt();
         return true;
     }
 
-    private synchronized boolean isFormerLeader() {
-        return leader != null && leader.notices();
+    private boolean takesInterrupt() {
+        return leader != null && leader.takesInterrupt();
     }
 
     @Override
@@ -232,55 +247,74 @@ final class ClientHold implements Hold, Resource {
     }
 
     @Override
-    public synchronized void onLost(Runnable listener) {
-        Runnable call = () -> UserCode.run("a listener for the loss of " + name, listener::run);
-        if (loss != null) {
-            calls.offLoop(call);
-        } else {
-            listeners.add(call);
+    public void onLost(Runnable listener) {
+        end.listen(() -> UserCode.run("a listener for the loss of " + name, listener::run));
+    }
+
+    /** Tells a leader to stop while its lock is still safe. Work that hangs loses the lock after its stop time. On the loop. */
+    void stopLeading() {
+        Future<Void> ended = Objects.requireNonNull(leader).ended();
+        long stopMs = Math.max(session.remainingMs(), kind.stopMs());
+        // Whoever has set a stop time may wait no longer than that.
+        long graceMs = (kind.stopMs() > 0 ? kind.stopMs() : stopMs) / 2;
+        if (stop("the candidacy has ended", stopMs, graceMs)) {
+            long marginMs = TimeUnit.NANOSECONDS.toMillis(marginNanos);
+            calls.client
+                    .closing()
+                    .allowWork(stopMs - marginMs, ended)
+                    .onSuccess(waited -> overrun(ended, stopMs, marginMs));
         }
     }
 
-    /** Tells the work to stop while the lock is still safe. */
-    void stop(String why) {
-        tell(why, true);
+    private void overrun(Future<Void> ended, long stopMs, long marginMs) {
+        if (!ended.isComplete() && end.lose("its work did not stop in time")) {
+            releaseAfter(marginMs);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the work for " + name + " has not stopped within " + stopMs
+                            + " ms, and loses the lock. End it sooner, or raise its stopTimeout");
+        }
+    }
+
+    private boolean stop(String why, long stopMs, long graceMs) {
+        boolean isStopped = lasts() && end.stop(why, graceMs);
+        if (isStopped) {
+            stopEndNanos = calls.loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(stopMs);
+        }
+        return isStopped;
     }
 
     private void lose(String why) {
-        tell(why, false);
+        if (end.lose(why)) {
+            releaseAfter(session.remainingMs());
+        }
     }
 
-    /** Ends the hold for the program, unless it has ended. The cell keeps the lock a little longer, so that the work can stop. */
-    private void tell(String why, boolean inOrder) {
-        synchronized (this) {
-            if (loss != null || isClosed) {
-                return;
+    /** The session may live on. Work that hangs must then keep others out no longer than an expiry would. */
+    private void releaseAfter(long delayMs) {
+        calls.loop.after(delayMs + kind.options().lockDelayMs(), () -> {
+            // A service that closes lets the lease run out instead.
+            if (!calls.isClosing()) {
+                release();
             }
-            loss = why;
-            if (leader != null) {
-                leader.tell(why, inOrder);
-            }
-            over.countDown();
-            listeners.forEach(calls::offLoop);
-        }
-        // The session may live on. Work that hangs must then keep others out no longer than an expiry would.
-        calls.loop.after(
-                Math.max(session.remainingMs(), inOrder ? kind.stopMs() : 0)
-                        + kind.options().lockDelayMs(),
-                () -> {
-                    // A service that closes lets the lease run out instead.
-                    if (!calls.isClosing()) {
-                        release();
-                    }
-                });
+        });
     }
 
-    /** Whether the lock was lost before it was closed. */
-    boolean isLost() {
-        remainingNanos();
-        synchronized (this) {
-            return loss != null;
-        }
+    /** Whether a stop or a loss came before the close. */
+    boolean isTold() {
+        safeNanos();
+        return end.isTold();
+    }
+
+    /** Whether this hold is open and not lost, as during a stop. */
+    boolean isSafe() {
+        return end.needsLock();
+    }
+
+    /** Whether the lock is lost, or the program has seen a stop. */
+    boolean hasFailed() {
+        safeNanos();
+        return end.failure() != null;
     }
 
     /** Whether the leader's work has called {@link System#exit}, and so never ends. */
@@ -290,7 +324,7 @@ final class ClientHold implements Hold, Resource {
 
     /** Asks the cell, but does not wait out an outage. If the cell has released the lock, the lock is lost afterwards. */
     Future<Void> check() {
-        if (!isHeld()) {
+        if (!lasts()) {
             return Future.succeededFuture();
         }
         return calls.loop.within(
@@ -303,27 +337,21 @@ final class ClientHold implements Hold, Resource {
 
     @Override
     public void close() {
-        remainingNanos();
+        safeNanos();
         if (!markClosed()) {
             return;
         }
-        if (isLost()) {
-            // The cell is probably away, so a wait would only delay the news.
-            release();
-            throwIfLost();
-        } else if (several == null) {
-            lock.close();
-        } else {
-            several.close();
-        }
+        release();
+        // After a loss the cell is probably away, so a wait would only delay the news.
+        throwIfFailed();
+        calls.client.closing().release(name, this::release);
     }
 
-    void throwIfLost() {
-        remainingNanos();
-        synchronized (this) {
-            if (loss != null) {
-                throw new LockLostException("lock-lost", name + " was lost while this program used it: " + loss, null);
-            }
+    void throwIfFailed() {
+        safeNanos();
+        String failure = end.failure();
+        if (failure != null) {
+            throw new LockLostException("lock-lost", name + " was lost while this program used it: " + failure, null);
         }
     }
 
@@ -334,10 +362,8 @@ final class ClientHold implements Hold, Resource {
     }
 
     /** Returns false if the hold was closed before. */
-    private synchronized boolean markClosed() {
-        boolean wasOpen = !isClosed;
-        isClosed = true;
-        over.countDown();
+    private boolean markClosed() {
+        boolean wasOpen = end.close();
         if (kind.isReentrant()) {
             calls.loop.execute(closed::tryComplete);
         }
@@ -346,6 +372,6 @@ final class ClientHold implements Hold, Resource {
 
     @Override
     public String toString() {
-        return name + " (token " + token() + (isHeld() ? ", held)" : ", not held)");
+        return name + " (token " + token() + (lasts() ? ", held)" : ", not held)");
     }
 }

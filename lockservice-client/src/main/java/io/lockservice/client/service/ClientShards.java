@@ -6,7 +6,6 @@ import io.lockservice.LockOption;
 import io.lockservice.Shards;
 import io.lockservice.client.Pending;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.election.Campaign;
 import io.lockservice.client.internal.UniqueNames;
 import io.lockservice.client.shard.ShardElection;
 import io.lockservice.client.shard.ShardOptions;
@@ -21,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** A {@link ShardOwnership} with a {@link Candidacy} for each shard, so that an owner stops like any leader. */
 final class ClientShards implements Shards, Resource {
-    private final Map<Integer, Hold> holds = new ConcurrentHashMap<>();
+    private final Map<Integer, ClientHold> holds = new ConcurrentHashMap<>();
     private final Locks locks;
     private final Calls calls;
     private final int count;
@@ -37,6 +36,7 @@ final class ClientShards implements Shards, Resource {
             Locks locks, SessionOptions session, String directory, int count, Work work, List<LockOption> options) {
         this.locks = locks;
         this.calls = locks.calls();
+        calls.checkTakesCandidates();
         this.count = count;
         this.work = work;
         this.kind = LockKind.of(options, LockKind.Use.SHARDS);
@@ -54,7 +54,7 @@ final class ClientShards implements Shards, Resource {
 
     /** Fails if the cell refuses the member. In an outage the member joins later. */
     Pending<Shards> begin() {
-        calls.keep(this);
+        calls.keepElected(this);
         Future<Void> joined = member.joined().onFailure(refused -> end());
         return new Pending<>(
                 calls.loop
@@ -67,7 +67,8 @@ final class ClientShards implements Shards, Resource {
     }
 
     private ShardElection elect(int shard, String lock) {
-        LeaderWork<Exception> owning = hold -> {
+        LeaderWork<Exception> owning = given -> {
+            ClientHold hold = (ClientHold) given;
             holds.put(shard, hold);
             try {
                 work.own(shard, hold);
@@ -75,12 +76,12 @@ final class ClientShards implements Shards, Resource {
             } finally {
                 holds.remove(shard);
             }
-            if (!((ClientHold) hold).isLost()) {
+            if (!hold.isTold()) {
                 // A plain return would end the candidacy, and nobody would own the shard.
                 throw new IllegalStateException("the program has closed the hold of a shard; leave that to the client");
             }
         };
-        Candidacy candidacy = new Candidacy(locks, lock, owning, kind, Campaign.EndsAt.NO_ERROR);
+        Candidacy candidacy = new Candidacy(locks, lock, owning, kind);
         candidacy.begin();
         return candidacy::end;
     }
@@ -92,9 +93,9 @@ final class ClientShards implements Shards, Resource {
 
     @Override
     public SortedMap<Integer, Hold> owned() {
-        SortedMap<Integer, Hold> now = new TreeMap<>(holds);
-        now.values().removeIf(hold -> !hold.isHeld());
-        return now;
+        SortedMap<Integer, ClientHold> now = new TreeMap<>(holds);
+        now.values().removeIf(hold -> !hold.lasts());
+        return new TreeMap<>(now);
     }
 
     @Override

@@ -2,10 +2,13 @@ package io.lockservice.client.service;
 
 import io.lockservice.Hold;
 import io.lockservice.LockOption;
+import io.lockservice.LockService;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Loop;
 import io.lockservice.client.Pending;
+import io.lockservice.client.internal.log.PlainLog;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Knows which thread has taken which lock, for reentrant calls and for threads that would wait for themselves. Confined to the loop. */
 final class HoldsOfThreads {
+    private static final System.Logger LOG = PlainLog.of(LockService.class);
+    private static final long LONG_WAIT_MS = 10_000;
+
     private final Locks locks;
     private final Map<Key, ClientHold> taken = new HashMap<>();
 
@@ -31,12 +37,12 @@ final class HoldsOfThreads {
         Key key = new Key(thread, locks.calls().fullName(name), kind.permits() > 0);
         ClientHold outer = taken.get(key);
         if (kind.isReentrant() && outer != null && outer.covers(kind.options().mode())) {
-            outer.throwIfLost();
+            outer.throwIfFailed();
             return Pending.of(new NestedHold(outer));
         }
         // A thread may take several permits of a semaphore.
-        return take(
-                thread, kind.permits() > 1 ? List.of() : List.of(key), wait, kind, () -> locks.lock(name, wait, kind));
+        List<Key> keys = kind.permits() > 1 ? List.of() : List.of(key);
+        return warnIfLong(thread, name, take(thread, keys, wait, kind, () -> locks.lock(name, wait, kind)));
     }
 
     Pending<Hold> lockAll(Thread thread, List<String> names, @Nullable Duration wait, List<LockOption> options) {
@@ -44,7 +50,30 @@ final class HoldsOfThreads {
         List<Key> keys = names.stream()
                 .map(each -> new Key(thread, locks.calls().fullName(each), false))
                 .toList();
-        return take(thread, keys, wait, kind, () -> locks.lockAll(names, wait, kind));
+        return warnIfLong(
+                thread,
+                String.join(", ", names),
+                take(thread, keys, wait, kind, () -> locks.lockAll(names, wait, kind)));
+    }
+
+    /** Only a warning, because a hold may have moved to another thread. */
+    private Pending<Hold> warnIfLong(Thread thread, String name, Pending<Hold> request) {
+        Loop.Timer timer = locks.calls().loop.after(LONG_WAIT_MS, () -> {
+            List<String> held = taken.keySet().stream()
+                    .filter(each -> each.thread().equals(thread))
+                    .map(Key::fullName)
+                    .sorted()
+                    .toList();
+            if (!held.isEmpty()) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "the thread " + thread.getName() + " has waited " + LONG_WAIT_MS / 1000 + " s for " + name
+                                + " while it holds " + String.join(", ", held)
+                                + ". If another takes them in the opposite order, both wait for ever: use lockAll");
+            }
+        });
+        request.future().onComplete(ignored -> timer.cancel());
+        return request;
     }
 
     private Pending<Hold> take(
@@ -75,7 +104,7 @@ final class HoldsOfThreads {
     private @Nullable String selfWait(List<Key> keys) {
         for (Key key : keys) {
             ClientHold earlier = taken.get(key);
-            if (earlier != null && earlier.isHeld()) {
+            if (earlier != null && !earlier.hasFailed() && earlier.isOpenIn(key.thread())) {
                 return "this thread holds " + key.fullName()
                         + " already, and would wait for itself. Release it first. A single lock can be"
                         + " LockOption.reentrant(), in the same mode. Coroutines and other tasks that share threads need async()";

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread of a leader's work, which an interrupt tells that its term is over. At an orderly stop, that interrupt must not cancel the
+ * The thread of a leader's work. A loss interrupts it at once. A stop interrupts it after a grace, and that interrupt must not cancel the
  * leader's last writes. Thread-safe.
  */
 final class LeaderThread {
@@ -26,6 +26,7 @@ final class LeaderThread {
     private boolean isTold;
     private boolean isOrderly;
     private boolean hasNoticed;
+    private boolean hasTakenInterrupt;
     private @Nullable Long firstIgnoredNanos;
 
     LeaderThread(Campaign.Term term, Loop loop) {
@@ -76,25 +77,58 @@ final class LeaderThread {
         return ended.future();
     }
 
-    /** Ends the term. It ends in order if the lock is still safe. */
-    synchronized void tell(String why, boolean inOrder) {
+    /** Ends the term while the lock is safe. The work may finish its step for {@code graceMs}. */
+    synchronized void stop(String why, long graceMs) {
         isTold = true;
-        isOrderly = inOrder;
-        if (thread != null) {
-            thread.interrupt();
-        }
-        if (inOrder) {
-            term.ends(why);
+        isOrderly = true;
+        if (graceMs == 0) {
+            interrupt();
         } else {
-            term.lost(why);
+            loop.within(graceMs, ended.future()).onSuccess(waited -> graceEnds());
+        }
+        term.ends(why);
+    }
+
+    private synchronized void graceEnds() {
+        if (isOrderly && !hasTakenInterrupt) {
+            interrupt();
         }
     }
 
-    /** The caller has seen that the hold is over. Returns whether the caller is the work, and was told to stop. */
-    synchronized boolean notices() {
-        boolean isWork = isTold && Thread.currentThread().equals(thread);
-        hasNoticed |= isWork;
+    synchronized void lose(String why) {
+        isTold = true;
+        isOrderly = false;
+        interrupt();
+        term.lost(why);
+    }
+
+    private void interrupt() {
+        if (thread != null) {
+            thread.interrupt();
+        }
+    }
+
+    /** The calling thread has seen that the hold is over. */
+    synchronized void notices() {
+        hasNoticed |= is(Thread.currentThread());
+    }
+
+    /**
+     * The calling thread has waited for the end of the term, so an interrupt would only break its cleanup. Returns whether that thread is
+     * the work, and was told.
+     */
+    synchronized boolean takesInterrupt() {
+        boolean isWork = isTold && is(Thread.currentThread());
+        if (isWork) {
+            hasTakenInterrupt = true;
+            Thread.interrupted();
+        }
         return isWork;
+    }
+
+    /** Whether the work runs on that thread. */
+    synchronized boolean is(Thread other) {
+        return other.equals(thread);
     }
 
     /** Whether the work has called {@link System#exit}, and so never ends. */

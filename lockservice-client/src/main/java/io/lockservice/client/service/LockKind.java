@@ -3,6 +3,7 @@ package io.lockservice.client.service;
 import io.lockservice.LockOption;
 import io.lockservice.api.LockMode;
 import io.lockservice.client.coordination.DistributedSemaphore;
+import io.lockservice.client.election.Campaign;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.lock.LockWait;
 import io.lockservice.client.protocol.Checked;
@@ -14,8 +15,9 @@ import java.util.List;
  * What a list of {@link LockOption}s asks for.
  *
  * @param permits 0 unless the name is a semaphore
+ * @param endsAt the errors that end a candidacy
  */
-record LockKind(LockOptions options, int permits, boolean isReentrant, boolean retriesOnError, long stopMs) {
+record LockKind(LockOptions options, int permits, boolean isReentrant, Campaign.EndsAt endsAt, long stopMs) {
     private static final long SHARD_STOP_MS = 30_000;
 
     /** The calls that take options. */
@@ -53,7 +55,7 @@ record LockKind(LockOptions options, int permits, boolean isReentrant, boolean r
                 require(
                         use == Use.BLOCKING,
                         "reentrant is an option of lock and tryLock, which know the holder's thread");
-            } else if (each instanceof Options.RetryOnError) {
+            } else if (each instanceof Options.RetryOnError || each == ServiceParts.Option.OUTLAST_REFUSALS) {
                 require(leads, "retryOnError is an option of elections; leave it out for a lock");
             } else if (each instanceof Options.StopTimeout stop) {
                 require(leads, "stopTimeout is an option of elections and shards; leave it out for a lock");
@@ -62,12 +64,14 @@ record LockKind(LockOptions options, int permits, boolean isReentrant, boolean r
                 throw new IllegalArgumentException("this client does not know the option " + each);
             }
         }
-        return new LockKind(
-                options,
-                permits,
-                given.contains(LockOption.reentrant()),
-                given.contains(LockOption.retryOnError()),
-                stopMs);
+        return new LockKind(options, permits, given.contains(LockOption.reentrant()), endsAt(given, use), stopMs);
+    }
+
+    private static Campaign.EndsAt endsAt(List<LockOption> given, Use use) {
+        if (use == Use.SHARDS || given.contains(ServiceParts.Option.OUTLAST_REFUSALS)) {
+            return Campaign.EndsAt.NO_ERROR;
+        }
+        return given.contains(LockOption.retryOnError()) ? Campaign.EndsAt.REFUSAL : Campaign.EndsAt.ANY_ERROR;
     }
 
     private static void require(boolean condition, String otherwise) {

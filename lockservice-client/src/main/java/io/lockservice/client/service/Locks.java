@@ -43,7 +43,7 @@ record Locks(Calls calls, SessionKeeper sessions) {
             wait.cancel(Failures.closed());
             return Future.succeededFuture();
         };
-        calls.keep(waiting);
+        calls.keepForCaller(waiting);
         Future<ClientHold> held = wait.begin()
                 .andThen(ended -> calls.forget(waiting))
                 .map(lock -> {

@@ -60,7 +60,7 @@ final class NestedHold implements Hold {
     @Override
     public void close() {
         if (!isClosed.getAndSet(true)) {
-            outer.throwIfLost();
+            outer.throwIfFailed();
         }
     }
 }

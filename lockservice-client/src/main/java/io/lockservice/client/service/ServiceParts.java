@@ -1,5 +1,7 @@
 package io.lockservice.client.service;
 
+import io.lockservice.Hold;
+import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
@@ -12,15 +14,53 @@ import java.util.Optional;
  */
 public record ServiceParts(LockServiceClient client, SessionOptions sessions, boolean isClosed) {
     /**
+     * What only frameworks may ask for.
+     *
+     * @hidden
+     */
+    public enum Option implements LockOption {
+        /** Keeps a candidate standing after any error, also after a refusal of the cell. The caller alone ends the candidacy. */
+        OUTLAST_REFUSALS
+    }
+
+    /** Same as {@link Hold#isHeld}, but the client does not take it for a sign that the program's work looks at its hold. */
+    public static boolean isHeld(Hold hold) {
+        return hold instanceof ClientHold own ? own.lasts() : hold.isHeld();
+    }
+
+    /**
+     * Tells the candidates and shards of a service to stop, and refuses new ones. Does nothing for another implementation.
+     *
+     * @return waits until their work has ended, or has had its stop time
+     */
+    public static Runnable endElected(LockService service) {
+        return inside(service).map(own -> endElected(own.calls())).orElse(() -> {});
+    }
+
+    private static Runnable endElected(Calls calls) {
+        calls.loop.execute(calls::endElected);
+        return () -> calls.client.closing().closeWithCallbacks("the elected work", calls::endElected);
+    }
+
+    /**
      * Looks into a service, also through proxies and wrappers that pass {@code async()} on. Empty for any other implementation, which
      * includes another copy of these classes.
      */
     public static Optional<ServiceParts> of(LockService service) {
-        return service.async() instanceof AsyncService own
-                ? Optional.of(new ServiceParts(
+        return inside(service)
+                .map(own -> new ServiceParts(
                         own.calls().client,
                         own.services().sessions(),
-                        own.calls().isClosing()))
-                : Optional.empty();
+                        own.calls().isClosing()));
+    }
+
+    private static Optional<AsyncService> inside(LockService service) {
+        try {
+            // A test may verify that nobody has called its mock.
+            boolean isMock = service.getClass().getName().contains("$MockitoMock$");
+            return !isMock && service.async() instanceof AsyncService own ? Optional.of(own) : Optional.empty();
+        } catch (RuntimeException notImplemented) {
+            return Optional.empty();
+        }
     }
 }

@@ -8,13 +8,13 @@ import io.lockservice.client.Session;
 import io.lockservice.client.coordination.Changes;
 import io.lockservice.client.coordination.GroupMembership;
 import io.lockservice.client.coordination.Membership;
+import io.lockservice.client.internal.Closing;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +39,7 @@ final class ShardMember {
     private final Changes changes;
     private final Backoff pauses;
     private final Predicate<Throwable> isFinal;
-    private final Supplier<Future<Void>> closer = this::leave;
+    private final Closing.OfElection closer = this::leave;
 
     private int weight;
     private @Nullable Membership membership;

@@ -142,7 +142,7 @@ public final class ShardOwnership implements AutoCloseable {
     }
 
     /**
-     * Starts {@link #shutdown}, and waits up to 10 s for it to complete. If called on an event loop or from a {@link ShardOwner} callback,
+     * Starts {@link #shutdown}, and waits for it as long as the work may take to stop. If called on an event loop or from a {@link ShardOwner} callback,
      * it starts the shutdown and returns at once.
      */
     @Override

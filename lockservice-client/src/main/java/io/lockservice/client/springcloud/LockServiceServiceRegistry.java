@@ -88,8 +88,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     }
 
     /**
-     * Creates a registry that waits at most {@code waitMs} for a deregistration. {@code waitMs} must be at least 1. The wait is capped at
-     * 10 s, even if the value is larger.
+     * Creates a registry that waits at most {@code waitMs} for a deregistration. {@code waitMs} must be at least 1.
      */
     public static LockServiceServiceRegistry of(NameRegistry registry, long waitMs) {
         return new LockServiceServiceRegistry(registry, waitMs);
@@ -264,6 +263,6 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
 
     private void await(String what, Supplier<Future<?>> end) {
         LockServiceClient client = registry.client();
-        client.closing().close(what, () -> client.loop().within(waitMs, end.get()));
+        client.closing().closeAfterWork(what, () -> client.closing().allowWork(waitMs, end.get()));
     }
 }

@@ -2,7 +2,6 @@ package io.lockservice.client.threadlock;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
-import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.vertx.core.Future;
@@ -22,52 +21,44 @@ public final class SharedSession {
     private final SessionKeeper keeper;
     private int users;
     private Loop.@Nullable Timer idle;
-    private boolean closed;
 
-    /** The session is opened at the first {@link #use}. */
+    /** Opens no session yet. */
     public SharedSession(LockServiceClient client, SessionOptions options) {
         this.loop = client.loop();
         this.keeper = new SessionKeeper(client, options);
     }
 
-    /** Returns the session to one more user. Each call needs a later call of {@link #done}, even if its future fails. */
-    public Future<Session> use() {
+    /** Opens and replaces the session. Use it only between {@link #use} and {@link #done}. */
+    public SessionKeeper keeper() {
+        return keeper;
+    }
+
+    /** One more user needs the session, until it calls {@link #done}. */
+    public void use() {
         users++;
         if (idle != null) {
             idle.cancel();
             idle = null;
         }
-        return closed
-                ? Future.failedFuture(new IllegalStateException("these locks were closed"))
-                : keeper.current().andThen(opened -> dropIfUnused());
-    }
-
-    /** Whether the session is being opened right now. */
-    public boolean isOpening() {
-        return keeper.isOpening();
     }
 
     /** One user no longer needs the session. */
     public void done() {
         users--;
         if (users == 0) {
-            idle = loop.after(IDLE_MS, this::dropIfUnused);
+            idle = loop.after(IDLE_MS, this::drop);
         }
     }
 
-    /** Closes the session, which releases everything that it holds. Later calls of {@link #use} fail. */
-    public void close() {
-        shutdown(Future.succeededFuture());
-    }
-
-    /** Closes the session when {@code due} is complete. Later calls of {@link #use} fail at once. */
+    /** Closes the session when {@code due} is complete, which releases everything that it holds. No other one is opened. */
     Future<Void> shutdown(Future<Void> due) {
-        closed = true;
         return keeper.closeWhen(due);
     }
 
-    private void dropIfUnused() {
-        if (users == 0) {
+    private void drop() {
+        if (keeper.isOpening()) {
+            idle = loop.after(IDLE_MS, this::drop);
+        } else {
             keeper.drop();
         }
     }

@@ -4,6 +4,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.ProblemException;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.internal.Closing;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.HeldLock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -38,7 +39,7 @@ final class ThreadHolds {
 
     /** A lock, and how often the thread has locked it. */
     static final class Hold {
-        final ThreadLockRequest claim;
+        final Claim claim;
         final HeldLock lock;
         final Thread thread = Thread.currentThread();
         final Promise<Void> unlocked = Promise.promise();
@@ -47,10 +48,12 @@ final class ThreadHolds {
         /** Whether the thread was told that it no longer holds the lock. */
         boolean isLossKnown;
 
-        /** Whether a close waits for the thread. Confined to the loop. */
-        private boolean isAwaited;
+        /** Whether the block may go on as usual. It may also during a close of which its thread knows nothing. */
+        boolean worksOn() {
+            return !isLossKnown && lock.isSafeForWork();
+        }
 
-        Hold(ThreadLockRequest claim, HeldLock lock) {
+        Hold(Claim claim, HeldLock lock) {
             this.claim = claim;
             this.lock = lock;
         }
@@ -73,17 +76,13 @@ final class ThreadHolds {
     void add(ThreadLocks locks, String name, Hold hold) {
         ofThread.get().put(new Key(locks, name), hold);
         running.add(hold);
-        hold.lock.onLost(reason -> {
-            // A second close must still wait for a hold that the first one has revoked.
-            if (!hold.isAwaited) {
-                running.remove(hold);
-            }
-        });
+        // A revoked hold stays, because a second close must still wait for it.
+        client.loop().execute(() -> hold.lock.atEnd(() -> running.remove(hold)));
     }
 
     /** Whether a close may have missed a hold that was just added. */
     boolean isClosed(ThreadLocks locks) {
-        return isClientClosed || (locks.isClosed() && locks.replacesExpiredSession());
+        return isClientClosed || (locks.isClosed() && locks.sessions().replaces());
     }
 
     /**
@@ -91,16 +90,29 @@ final class ThreadHolds {
      * Until they have, their sessions release nothing. On the loop.
      */
     Future<Void> stop(Predicate<Hold> which, @Nullable Thread closer) {
-        List<Future<Void>> works = new ArrayList<>();
+        List<Hold> awaited = new ArrayList<>();
         for (Hold hold : List.copyOf(running)) {
             if (which.test(hold) && hold.thread.isAlive() && !Closing.waitsForClose(hold.thread, closer)) {
                 hold.lock.session().keepLocksUntil(hold.unlocked.future());
-                works.add(hold.unlocked.future());
-                hold.isAwaited = true;
+                awaited.add(hold);
                 hold.lock.revoke();
             }
         }
-        return client.loop().within(client.retries().operationTimeoutMs(), Future.join(works));
+        Future<?> work =
+                Future.join(awaited.stream().map(hold -> hold.unlocked.future()).toList());
+        return client.closing()
+                .allowWork(client.retries().operationTimeoutMs(), work)
+                .andThen(waited -> awaited.forEach(ThreadHolds::warnIfLocked));
+    }
+
+    private static void warnIfLocked(Hold hold) {
+        if (!hold.unlocked.future().isComplete()) {
+            PlainLog.of(ThreadLock.class)
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "the thread " + hold.thread.getName() + " has not unlocked " + hold.lock.name()
+                                    + " in time for the close. Unlock sooner, or raise the client's timeout");
+        }
     }
 
     void remove(ThreadLocks locks, String name) {

@@ -10,6 +10,7 @@ import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.threadlock.ThreadHolds.Hold;
+import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -40,19 +41,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>If the cell refuses a request</b>, the method throws a {@link LockServiceException} and the lock is not held.
  *
- * <p><b>If the cell does not answer</b>, the outcome depends on the method:
- *
- * <ul>
- *   <li>{@link #lock()} and {@link #lockInterruptibly()} keep waiting if the thread is already in the lock's wait queue. Otherwise they
- *       throw a {@code LockServiceException} after the client's operation timeout.
- *   <li>{@code tryLock} with a positive timeout returns false after that timeout, but waits at least 100 ms.
- *   <li>Any other {@code tryLock} call returns false after 3 s.
- * </ul>
+ * <p><b>If the cell does not answer</b>, {@link #lock()} and {@link #lockInterruptibly()} wait on, and {@code tryLock} returns false at most
+ * 3 s after its limit. But a client that has never reached its cell may have a wrong address, so its {@code lock()} throws a
+ * {@code LockServiceException} after the operation timeout.
  *
  * <p><b>If a thread dies without unlocking</b>, the lock stays held until the session ends or an operator releases the lock.
  */
 public final class ThreadLock implements Lock {
     private static final System.Logger LOG = PlainLog.of(ThreadLock.class);
+
+    /** How long a thread that is in a hurry waits for an answer of the cell. */
+    private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final ThreadLocks locks;
     private final String name;
@@ -144,7 +143,7 @@ public final class ThreadLock implements Lock {
 
     @Override
     public void lock() {
-        if (!lockUninterruptibly(WaitLimits.ENDLESS)) {
+        if (!lockUninterruptibly(null)) {
             throw new LostLockException(name);
         }
     }
@@ -152,20 +151,20 @@ public final class ThreadLock implements Lock {
     @Override
     public void lockInterruptibly() throws InterruptedException {
         throwIfInterrupted();
-        if (!lockOrReenter(WaitLimits.ENDLESS, true)) {
+        if (!lockOrReenter(null, true)) {
             throw new LostLockException(name);
         }
     }
 
     @Override
     public boolean tryLock() {
-        return lockUninterruptibly(WaitLimits.ONE_ANSWER);
+        return lockUninterruptibly(Duration.ZERO);
     }
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         throwIfInterrupted();
-        return lockOrReenter(WaitLimits.of(time, unit), true);
+        return lockOrReenter(Duration.ofNanos(Math.max(0, unit.toNanos(time))), true);
     }
 
     /**
@@ -180,11 +179,11 @@ public final class ThreadLock implements Lock {
     @Override
     public void unlock() {
         Hold hold = requireOwnHold();
-        if (hold.count > 1 && !hold.lock.isOver()) {
+        if (hold.count > 1 && (!hold.lock.isOver() || hold.worksOn())) {
             hold.count--;
             return;
         }
-        boolean isHeld = hold.lock.isHeld();
+        boolean isHeld = hold.worksOn();
         endHold(hold);
         if (!isHeld) {
             // Release the lock even though it may be lost. The session may still recover, and must not be left with a
@@ -193,8 +192,7 @@ public final class ThreadLock implements Lock {
             throw new LostLockException(name);
         }
         try {
-            WaitLimits limits = WaitLimits.ONE_ANSWER;
-            BlockingCall.begin(locks.loop(), hold.lock::release).getUninterruptibly(limits.nanos());
+            BlockingCall.begin(locks.loop(), hold.lock::release).getUninterruptibly(ANSWER_NANOS);
         } catch (TimeoutException | RuntimeException e) {
             // Only log: unlock() often runs in a finally block, where throwing would hide the caller's own exception.
             LOG.log(
@@ -254,24 +252,25 @@ public final class ThreadLock implements Lock {
         }
     }
 
-    private boolean lockUninterruptibly(WaitLimits limits) {
+    private boolean lockUninterruptibly(@Nullable Duration limit) {
         try {
-            return lockOrReenter(limits, false);
+            return lockOrReenter(limit, false);
         } catch (InterruptedException e) {
             throw new IllegalStateException("waits without regard to interrupts", e);
         }
     }
 
-    private boolean lockOrReenter(WaitLimits limits, boolean interruptibly) throws InterruptedException {
+    /** A {@code limit} of null is none. */
+    private boolean lockOrReenter(@Nullable Duration limit, boolean interruptibly) throws InterruptedException {
         Hold hold = locks.holds().get(locks, name);
         if (hold != null && hold.isLossKnown) {
             endHold(hold);
             hold = null;
         }
         if (hold == null) {
-            return acquireFromCell(limits, interruptibly);
+            return acquireFromCell(limit, interruptibly);
         }
-        if (confirmStillHeld(hold.lock, limits, interruptibly)) {
+        if (hold.worksOn() || confirmStillHeld(hold.lock, limit, interruptibly)) {
             hold.count++;
             return true;
         }
@@ -285,11 +284,11 @@ public final class ThreadLock implements Lock {
      * Whether the lock is still held. If the lease has run out, this method waits for the session to recover or expire, but no longer than
      * the caller would wait for the lock.
      */
-    private boolean confirmStillHeld(HeldLock lock, WaitLimits limits, boolean interruptibly)
+    private boolean confirmStillHeld(HeldLock lock, @Nullable Duration limit, boolean interruptibly)
             throws InterruptedException {
         long startNanos = locks.nanoTime();
         while (!lock.isHeld() && !lock.isOver()) {
-            long leftNanos = limits.lockNanos() - (locks.nanoTime() - startNanos);
+            long leftNanos = (limit == null ? Long.MAX_VALUE : limit.toNanos()) - (locks.nanoTime() - startNanos);
             if (leftNanos <= 0) {
                 return false;
             }
@@ -305,11 +304,11 @@ public final class ThreadLock implements Lock {
         return lock.isHeld();
     }
 
-    private boolean acquireFromCell(WaitLimits limits, boolean interruptibly) throws InterruptedException {
+    private boolean acquireFromCell(@Nullable Duration limit, boolean interruptibly) throws InterruptedException {
         if (locks.isClosed()) {
             throw new IllegalStateException("these locks were closed");
         }
-        if (limits.isEndless() && locks.holds().has(name)) {
+        if (limit == null && locks.holds().has(name)) {
             throw new LockServiceException(
                     ProblemCode.DEADLOCK.label(),
                     "this thread holds " + name
@@ -320,12 +319,14 @@ public final class ThreadLock implements Lock {
         // Name this thread in the request, so that the cell can detect deadlocks between threads.
         LockOptions options = LockOptions.exclusive()
                 .withActor("thread-" + Thread.currentThread().getId());
-        ThreadLockRequest claim = new ThreadLockRequest(locks, name, options, limits);
+        Claim claim = new Claim(locks, name, options, limit);
         BlockingCall<HeldLock> call = BlockingCall.begin(locks.loop(), claim::begin);
-        boolean isInterrupted = false;
         @Nullable HeldLock lock = null;
         try {
-            lock = awaitResult(call, limits.nanos(), interruptibly);
+            long nanos = limit == null
+                    ? Long.MAX_VALUE
+                    : Math.min(limit.toNanos(), Long.MAX_VALUE - ANSWER_NANOS - 1) + ANSWER_NANOS;
+            lock = awaitResult(call, nanos, interruptibly);
             Hold hold = new Hold(claim, lock);
             locks.holds().add(locks, name, hold);
             if (locks.holds().isClosed(locks)) {
@@ -333,23 +334,17 @@ public final class ThreadLock implements Lock {
                 throw new IllegalStateException("these locks were closed");
             }
             return true;
-        } catch (LockHeldException e) {
-            return false;
-        } catch (TimeoutException e) {
+        } catch (LockHeldException | TimeoutException e) {
             return false;
         } catch (LockServiceException e) {
-            if (limits.isEndless() || Finality.of(e) != Finality.UNANSWERED) {
+            if (limit == null || Finality.of(e) != Finality.UNANSWERED) {
                 throw e;
             }
             LOG.log(System.Logger.Level.DEBUG, name + " was not locked in time", e);
             return false;
-        } catch (InterruptedException e) {
-            isInterrupted = true;
-            throw e;
         } finally {
             if (lock == null) {
-                boolean forGood = isInterrupted;
-                locks.loop().execute(() -> claim.giveUp(forGood));
+                locks.loop().execute(claim::giveUp);
             }
         }
     }

@@ -4,10 +4,9 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.internal.Retries;
+import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.protocol.Checked;
-import io.vertx.core.Future;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ThreadLocks implements AutoCloseable {
     private final LockServiceClient client;
-    private final @Nullable Session borrowedSession;
+    private final SessionKeeper sessions;
     private final @Nullable SharedSession ownSession;
     private final ThreadHolds holds;
     private final Map<String, ThreadLock> locks = new ConcurrentHashMap<>();
@@ -32,10 +31,9 @@ public final class ThreadLocks implements AutoCloseable {
 
     private volatile boolean closed;
 
-    private ThreadLocks(
-            LockServiceClient client, @Nullable Session borrowedSession, @Nullable SharedSession ownSession) {
-        this.client = client;
-        this.borrowedSession = borrowedSession;
+    private ThreadLocks(SessionKeeper sessions, @Nullable SharedSession ownSession) {
+        this.client = sessions.client();
+        this.sessions = sessions;
         this.ownSession = ownSession;
         this.holds = ThreadHolds.of(client);
     }
@@ -45,12 +43,13 @@ public final class ThreadLocks implements AutoCloseable {
      * locks of a crashed program are free.
      */
     public static ThreadLocks with(LockServiceClient client, SessionOptions options) {
-        return new ThreadLocks(client, null, new SharedSession(client, options));
+        SharedSession own = new SharedSession(client, options);
+        return new ThreadLocks(own.keeper(), own);
     }
 
     /** Creates a {@code ThreadLocks} that uses the caller's session. After that session has ended, no lock can be acquired. */
     public static ThreadLocks with(Session session) {
-        return new ThreadLocks(session.client(), session, null);
+        return new ThreadLocks(SessionKeeper.only(session), null);
     }
 
     /**
@@ -79,12 +78,13 @@ public final class ThreadLocks implements AutoCloseable {
      * <p>If this object has its own session, it shuts the session down:
      *
      * <ul>
-     *   <li>Other threads that hold a lock are told that their lock is lost. They must unlock within the client's operation timeout.
+     *   <li>Other threads that hold a lock see it as lost if they ask or listen. Otherwise their blocks end as usual. They must
+     *       unlock within the client's operation timeout.
      *   <li>If they all unlock in time, the session is closed, which releases its locks and makes waiting threads fail.
      *   <li>If any of them does not, the session is left to expire.
      * </ul>
      *
-     * <p>This method waits up to 10 s for the shutdown to complete. On an event loop, it starts the shutdown and returns at once.
+     * <p>This method waits for the shutdown to complete. On an event loop, it starts the shutdown and returns at once.
      */
     @Override
     public void close() {
@@ -92,7 +92,7 @@ public final class ThreadLocks implements AutoCloseable {
         if (ownSession != null) {
             Thread caller = Thread.currentThread();
             client.closing()
-                    .close(
+                    .closeAfterWork(
                             "the session of these locks",
                             () -> ownSession.shutdown(holds.stop(hold -> hold.claim.isOf(this), caller)));
         }
@@ -110,12 +110,11 @@ public final class ThreadLocks implements AutoCloseable {
         return closed;
     }
 
-    /**
-     * Returns the session to lock with, and keeps it open for the caller. Each call needs a later call of {@link #releaseSession}. Must be
-     * called on the loop.
-     */
-    Future<Session> retainSession() {
-        return ownSession == null ? Future.succeededFuture(borrowedSession) : ownSession.use();
+    /** Keeps the session open until a later call of {@link #releaseSession}. On the loop. */
+    void retainSession() {
+        if (ownSession != null) {
+            ownSession.use();
+        }
     }
 
     /** Reports that a caller of {@link #retainSession} no longer needs the session. */
@@ -125,13 +124,8 @@ public final class ThreadLocks implements AutoCloseable {
         }
     }
 
-    boolean isOpeningSession() {
-        return ownSession != null && ownSession.isOpening();
-    }
-
-    /** Whether this object opens a new session after an expiry. It does not if the caller has passed in the session. */
-    boolean replacesExpiredSession() {
-        return ownSession != null;
+    SessionKeeper sessions() {
+        return sessions;
     }
 
     ThreadHolds holds() {
@@ -140,10 +134,6 @@ public final class ThreadLocks implements AutoCloseable {
 
     Map<String, HeldLock> heldLocksByName() {
         return heldLocksByName;
-    }
-
-    Retries retries() {
-        return client.retries();
     }
 
     Loop loop() {

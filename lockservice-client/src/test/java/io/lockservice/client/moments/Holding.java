@@ -5,6 +5,7 @@ import io.lockservice.Hold;
 import io.lockservice.LockLostException;
 import io.lockservice.WriteOption;
 import io.lockservice.api.Sequencer;
+import io.lockservice.client.service.ServiceParts;
 import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -27,7 +28,13 @@ final class Holding {
     private final World world;
     private final WriteOption fence;
     private final Promise<Void> told = Promise.promise();
+
+    /** Work that neither listens nor looks never learns of a stop, except by an interrupt. */
+    private final boolean looks;
+
+    private long heldMs;
     private long stopsByMs;
+    private boolean waitsForInterrupt;
     private boolean isWorking = true;
     private boolean isOver;
 
@@ -38,21 +45,26 @@ final class Holding {
         this.hold = hold;
         this.node = Sequencer.parse(hold.sequencer()).orElseThrow().name();
         this.fence = WriteOption.fencedBy(hold);
-        hold.onLost(told::tryComplete);
+        this.looks = program.dice.percent(75);
+        this.heldMs = world.time.elapsedMs();
+        if (looks) {
+            hold.onLost(told::tryComplete);
+        }
         service.gave(hold);
     }
 
     /**
      * Whether the program relies on the lock. After the hold has ended, running work has the manual's time to stop: a second, or a sixth
-     * of a short lease.
+     * of a short lease. A leader's step relies on it until the interrupt, unless its process was paused.
      */
     boolean isReliedOn() {
         long nowMs = world.time.elapsedMs();
-        isOver = isOver || !hold.isHeld();
+        isOver = isOver || !ServiceParts.isHeld(hold);
         if (!isOver) {
+            heldMs = nowMs;
             stopsByMs = nowMs + Math.min(1_000, program.options.leaseMs() / 6) - ROUNDING_MS;
         }
-        return !isOver || (isWorking && nowMs < stopsByMs);
+        return !isOver || (isWorking && nowMs < stopsByMs) || (waitsForInterrupt && program.hasRunSince(heldMs));
     }
 
     void believeExclusive() {
@@ -65,12 +77,12 @@ final class Holding {
         try {
             ProgramThread.current().await(Future.any(program.work(), told.future()));
             finishStep();
-            boolean wasLost = !hold.isHeld();
+            boolean wasLost = looks && !hold.isHeld();
             wroteAfterLoss = writes() && wasLost;
         } finally {
             String loss = close();
             // These two reasons leave all locks with the session, so that the last write may succeed.
-            boolean mayWrite = loss.endsWith("renew its lease in time") || loss.endsWith("its client was closed");
+            boolean mayWrite = loss.endsWith("renew its lease in time") || loss.contains("its client was closed");
             world.story.expect(
                     !wroteAfterLoss || mayWrite, () -> program.name + " has written although it knew that " + loss);
         }
@@ -83,6 +95,7 @@ final class Holding {
             if (program.dice.percent(30)) {
                 hold.waitLost();
             } else {
+                waitsForInterrupt = true;
                 ProgramThread.current()
                         .await(
                                 program.dice.percent(50)
@@ -90,6 +103,7 @@ final class Holding {
                                         : Promise.promise().future());
             }
         } finally {
+            waitsForInterrupt = false;
             try {
                 finishStep();
                 var unused = writes();
@@ -127,6 +141,9 @@ final class Holding {
     /** Returns what the close says of a loss; empty if there was none. */
     String close() {
         isWorking = false;
+        if (!looks) {
+            return closeWithoutLook();
+        }
         boolean wasHeld = hold.isHeld();
         String loss = "";
         try {
@@ -137,6 +154,21 @@ final class Holding {
         }
         ProgramThread.awaitTurn();
         world.story.expect(wasHeld == loss.isEmpty(), () -> "close and isHeld disagree on the loss of " + hold);
+        return loss;
+    }
+
+    /** The block has run to its end, so only a loss may fail it. */
+    private String closeWithoutLook() {
+        boolean wasSafe = world.cell.isGranted(node, hold.token()) || world.beliefs.wasTaken(node);
+        String loss = "";
+        try {
+            hold.close();
+        } catch (LockLostException e) {
+            loss = String.valueOf(e.getMessage());
+        }
+        ProgramThread.awaitTurn();
+        world.story.expect(!loss.endsWith("its client was closed"), () -> "a stop has failed the block of " + hold);
+        world.story.expect(wasSafe || !loss.isEmpty(), () -> "a block has ended normally without " + hold);
         return loss;
     }
 }

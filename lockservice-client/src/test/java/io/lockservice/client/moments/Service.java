@@ -6,6 +6,7 @@ import io.lockservice.LockService;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.moments.Moment.Kind;
 import io.lockservice.client.service.LockServices;
+import io.lockservice.client.service.ServiceParts;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,7 +117,7 @@ final class Service {
 
     private void expectNoHoldIfClosed() {
         story.expect(
-                !isClosed || holds.stream().noneMatch(Hold::isHeld),
+                !isClosed || holds.stream().noneMatch(ServiceParts::isHeld),
                 () -> program.name + " has a hold that outlives its service");
     }
 }

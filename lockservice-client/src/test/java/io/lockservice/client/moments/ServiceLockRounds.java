@@ -4,6 +4,7 @@ import io.lockservice.CellException;
 import io.lockservice.Hold;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
+import io.lockservice.client.service.ServiceParts;
 import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -107,7 +108,7 @@ final class ServiceLockRounds {
                 .ifPresentOrElse(
                         own -> world.beliefs.lock(program.name, name, own.token(), held::isReliedOn),
                         () -> world.story.expect(
-                                !held.hold.isHeld() || world.beliefs.wasTaken(name),
+                                !ServiceParts.isHeld(held.hold) || world.beliefs.wasTaken(name),
                                 () -> held.hold + " lacks the lock of " + name));
     }
 
@@ -154,7 +155,7 @@ final class ServiceLockRounds {
         boolean isExcused = service.isClosing()
                 || !program.hasRunSince(world.time.elapsedMs())
                 || names.stream().anyMatch(world.beliefs::wasTaken);
-        world.story.expect(hold.isHeld() || isExcused, () -> hold + " is lost on arrival");
+        world.story.expect(ServiceParts.isHeld(hold) || isExcused, () -> hold + " is lost on arrival");
         return hold;
     }
 }

@@ -1,13 +1,16 @@
 package io.lockservice.client.service;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.LockBusyException;
 import io.lockservice.LockService;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.threadlock.LostLockException;
 import io.lockservice.client.threadlock.ThreadLock;
 import io.lockservice.client.threadlock.ThreadLocks;
@@ -49,6 +52,26 @@ class ClosingTest extends ServiceFixture {
         assertThrows(LostLockException.class, held::close);
         closing.result.get();
         other.tryLock(name, Duration.ZERO).close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theBlockOfAThreadLockFailsOnlyIfItHasSeenTheClose(boolean looks) throws Exception {
+        ThreadLocks locks = threadLocks();
+        ThreadLock.Held held = locks.lock(name).hold();
+        Background<Boolean> closing = closing(locks);
+        until("the close waits", () -> closing.thread.getState() == Thread.State.TIMED_WAITING);
+        // The loop runs this after the start of the close.
+        client.call(LockApi.getLock(name)).await();
+        if (looks) {
+            assertTrue(held.lock().token().isEmpty());
+            assertThrows(LostLockException.class, held::close);
+        } else {
+            held.lock().hold().close();
+            held.close();
+        }
+        other.lock(name).close();
+        closing.result.get();
     }
 
     @Test

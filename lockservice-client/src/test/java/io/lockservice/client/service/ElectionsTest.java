@@ -153,7 +153,8 @@ class ElectionsTest extends ServiceFixture {
                             "no longer leads " + name + ": its work has failed",
                             "the leader's work for .* failed; this candidate queues again in .*",
                             "leads " + name + " with token " + terms.take().token(),
-                            "no longer leads " + name + ": its work has ended"),
+                            "no longer leads " + name + ": its work has ended",
+                            "the work for " + name + " has returned, so this program is no longer a candidate.*"),
                     log.messages());
         }
         assertThrows(IllegalArgumentException.class, () -> own.lock(name, LockOption.retryOnError()));

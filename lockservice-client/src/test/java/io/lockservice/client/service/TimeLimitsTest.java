@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.CellException;
 import io.lockservice.CellTransaction;
 import io.lockservice.Hold;
+import io.lockservice.LockBusyException;
 import io.lockservice.LockLostException;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
@@ -182,6 +183,18 @@ class TimeLimitsTest {
         program.network(ReplicaMode.UP);
         program.pass(LEASE_MS);
         assertFalse(program.isLocked(NAME));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {60, 900})
+    void aFreePermitIsNeverBusy(long latencyMs) {
+        program.get(() -> own.lock(NAME, LockOption.permits(2)));
+        program.latencyMs(latencyMs);
+        assertTrue(program.finish(own.async().requestLock(NAME, Duration.ofMillis(1), LockOption.permits(2)), 20)
+                .isHeld());
+        CompletableFuture<Hold> third = own.async().requestLock(NAME, Duration.ofMillis(1), LockOption.permits(2));
+        program.passUntil("the wait ends", 20, third::isDone);
+        assertInstanceOf(LockBusyException.class, failureOf(third));
     }
 
     @Test

@@ -10,12 +10,44 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.virtual.ReplicaMode;
 import io.lockservice.client.virtual.ScriptedNetwork;
 import io.vertx.core.Future;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class ClaimTest {
     private final ClientFixture fixture = new ClientFixture();
+
+    @ParameterizedTest
+    @EnumSource(names = {"SILENT", "REFUSING", "LEADERLESS"})
+    void aThreadOfAnIdleClientOutlastsAnOutage(ReplicaMode fault) {
+        LockServiceClient client = fixture.client();
+        fixture.now(client.execute(Operation.get("/v1/cell")));
+        fixture.network.all(fault);
+        ThreadLocks locks = ThreadLocks.with(client, SessionOptions.named("worker"));
+        Future<HeldLock> locked = new Claim(locks, "/ls/local/job", LockOptions.exclusive(), null).begin();
+        fixture.time.advanceMs(30_000);
+        assertFalse(locked.isComplete());
+        fixture.network.all(ReplicaMode.UP);
+        fixture.time.advanceMs(15_000);
+        assertTrue(ClientFixture.result(locked).isHeld());
+    }
+
+    @Test
+    void aLimitedWaitOfANewClientLastsToItsLimit() {
+        fixture.network.all(ReplicaMode.REFUSING);
+        ThreadLocks locks = ThreadLocks.with(fixture.client(), SessionOptions.named("worker"));
+        Future<HeldLock> locked =
+                new Claim(locks, "/ls/local/job", LockOptions.exclusive(), Duration.ofMinutes(5)).begin();
+        fixture.time.advanceMs(60_000);
+        assertFalse(locked.isComplete());
+        fixture.network.all(ReplicaMode.UP);
+        fixture.time.advanceMs(15_000);
+        assertTrue(ClientFixture.result(locked).isHeld());
+    }
 
     @Test
     void aThreadWithoutASessionWaitsForALateToken() {
@@ -24,8 +56,7 @@ final class ClaimTest {
         fixture.now(client.execute(Operation.get("/v1/cell")));
         fixture.network.proxy(call -> ScriptedNetwork.refusal(401, "unauthenticated"));
         ThreadLocks locks = ThreadLocks.with(client, SessionOptions.named("worker"));
-        Future<HeldLock> locked =
-                new ThreadLockRequest(locks, "/ls/local/job", LockOptions.exclusive(), WaitLimits.ENDLESS).begin();
+        Future<HeldLock> locked = new Claim(locks, "/ls/local/job", LockOptions.exclusive(), null).begin();
         fixture.time.advanceMs(60_000);
         assertFalse(locked.isComplete());
         fixture.network.proxy(call -> null);

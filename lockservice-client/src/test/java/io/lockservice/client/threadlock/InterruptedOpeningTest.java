@@ -31,7 +31,7 @@ class InterruptedOpeningTest {
         thread.interrupt();
         assertEquals(
                 InterruptedException.class, outcome.get(20, TimeUnit.SECONDS).getClass());
-        fixture.time.advanceMs(1_000);
+        fixture.time.advanceMs(6_000);
         assertEquals(
                 1,
                 fixture.network.calls(HttpMethod.POST, "/v1/sessions").stream()

@@ -17,11 +17,16 @@ class SharedSessionTest {
     private final LockServiceClient client = fixture.client();
     private final SharedSession shared = new SharedSession(client, SessionOptions.named("shared"));
 
+    private Future<Session> use() {
+        shared.use();
+        return shared.keeper().current();
+    }
+
     @Test
     void isOpenedOnceAndClosedWhenNobodyHasUsedItForAWhile() {
         assertEquals(0, client.sessions().size());
-        Future<Session> first = shared.use();
-        Future<Session> second = shared.use();
+        Future<Session> first = use();
+        Future<Session> second = use();
         Session session = fixture.now(first);
         assertSame(session, fixture.now(second));
         shared.done();
@@ -29,28 +34,30 @@ class SharedSessionTest {
         assertTrue(session.isSafe(), "one still uses it");
         shared.done();
         fixture.time.advanceMs(4_000);
-        assertSame(session, fixture.now(shared.use()));
+        assertSame(session, fixture.now(use()));
         fixture.time.advanceMs(60_000);
         assertTrue(session.isSafe(), "used again in time");
         shared.done();
         fixture.time.advanceMs(6_000);
         assertEquals(0, client.sessions().size());
-        assertNotSame(session, fixture.now(shared.use()));
+        assertNotSame(session, fixture.now(use()));
     }
 
     @Test
-    void aSessionWithoutUsersIsClosedWhenItOpens() {
-        shared.use();
+    void aSessionThatOpensAfterItsUsersHaveLeftIsClosed() {
+        fixture.network.latencyMs(7_000);
+        Future<Session> late = use();
         shared.done();
-        fixture.time.advanceMs(1_000);
+        fixture.time.advanceMs(11_000);
+        assertTrue(late.succeeded());
         assertEquals(0, client.sessions().size());
     }
 
     @Test
     void anExpiredSessionIsReplaced() {
-        Session session = fixture.now(shared.use());
+        Session session = fixture.now(use());
         fixture.now(session.close());
-        assertNotSame(session, fixture.now(shared.use()));
+        assertNotSame(session, fixture.now(use()));
         shared.done();
         shared.done();
         fixture.time.advanceMs(6_000);
@@ -59,10 +66,10 @@ class SharedSessionTest {
 
     @Test
     void closedWhileItIsBeingOpenedItEnds() {
-        shared.use();
-        shared.close();
+        use();
+        shared.shutdown(Future.succeededFuture());
         fixture.time.advanceMs(1_000);
         assertEquals(0, client.sessions().size());
-        assertTrue(shared.use().failed());
+        assertTrue(use().failed());
     }
 }

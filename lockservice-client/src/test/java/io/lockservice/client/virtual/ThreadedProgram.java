@@ -67,6 +67,10 @@ public final class ThreadedProgram implements Loop, AutoCloseable {
         execute(() -> fixture.network.all(mode));
     }
 
+    public void latencyMs(long ms) {
+        execute(() -> fixture.network.latencyMs(ms));
+    }
+
     /** Restarts the replica, which begins every lease anew. */
     public void restartCell() {
         execute(fixture.cell::restart);

@@ -19,6 +19,7 @@ public final class SessionKeeper {
     private @Nullable Session borrowed;
     private @Nullable Future<Session> opening;
     private @Nullable Future<Void> closed;
+    private boolean replaces = true;
 
     /** A keeper without a listener. */
     public SessionKeeper(LockServiceClient client, SessionOptions options) {
@@ -30,6 +31,20 @@ public final class SessionKeeper {
         this.client = client;
         this.options = options;
         this.listener = listener;
+    }
+
+    /** A keeper that has this session of the program for good, even after its end. */
+    public static SessionKeeper only(Session given) {
+        SessionKeeper keeper = new SessionKeeper(given.client(), SessionOptions.named("unused"));
+        keeper.session = given;
+        keeper.borrowed = given;
+        keeper.replaces = false;
+        return keeper;
+    }
+
+    /** Whether a new session follows one that has ended. */
+    public boolean replaces() {
+        return replaces;
     }
 
     /** The client that opens the sessions. */
@@ -49,7 +64,7 @@ public final class SessionKeeper {
             return Future.failedFuture(
                     new CancellationException("the session of " + options.clientName() + " is closed"));
         }
-        if (session != null && session.state() != Session.State.EXPIRED) {
+        if (session != null && (!replaces || session.state() != Session.State.EXPIRED)) {
             return Future.succeededFuture(session);
         }
         if (opening != null) {

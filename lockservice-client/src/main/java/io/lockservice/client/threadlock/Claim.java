@@ -1,0 +1,77 @@
+package io.lockservice.client.threadlock;
+
+import io.lockservice.client.internal.Finality;
+import io.lockservice.client.internal.log.PlainLog;
+import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.lock.LockWait;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
+
+/** A thread's use of the session, from its {@link LockWait} until it unlocks or gives up. Confined to the loop. */
+final class Claim {
+    private static final System.Logger LOG = PlainLog.of(ThreadLock.class);
+
+    private final ThreadLocks locks;
+    private final String name;
+    private final LockWait.Wanted wanted;
+    private final @Nullable Duration limit;
+    private @Nullable LockWait wait;
+    private @Nullable HeldLock held;
+    private boolean usesSession;
+
+    /** A {@code limit} of null is none. */
+    Claim(ThreadLocks locks, String name, LockOptions options, @Nullable Duration limit) {
+        this.locks = locks;
+        this.name = name;
+        this.wanted = LockWait.Wanted.lock(name, options, leaseMs -> 0);
+        this.limit = limit;
+    }
+
+    /** Completes when the lock is held. */
+    Future<HeldLock> begin() {
+        usesSession = true;
+        locks.retainSession();
+        return await(limit).map(lock -> {
+            held = lock;
+            lock.atEnd(this::end);
+            locks.heldLocksByName().put(name, lock);
+            return lock;
+        });
+    }
+
+    /** A new client ends its wait at the first timeout. But false from {@code tryLock} must mean that the limit has passed. */
+    private Future<HeldLock> await(@Nullable Duration left) {
+        long startNanos = locks.nanoTime();
+        wait = new LockWait(locks.sessions(), wanted, left, LOG);
+        return wait.begin().recover(failure -> {
+            Duration rest = left == null ? Duration.ZERO : left.minusNanos(locks.nanoTime() - startNanos);
+            boolean goesOn = Finality.of(failure) == Finality.UNANSWERED && rest.toMillis() > 0;
+            return goesOn ? await(rest) : Future.failedFuture(failure);
+        });
+    }
+
+    /** The thread has not got the lock, and no longer waits. Releases what the cell may have for it. */
+    void giveUp() {
+        if (held != null) {
+            held.release();
+        }
+        if (wait != null) {
+            wait.cancel(new CancellationException()).onComplete(ignored -> end());
+        }
+    }
+
+    boolean isOf(ThreadLocks owner) {
+        return locks.equals(owner);
+    }
+
+    /** The thread neither holds the lock nor waits for it any more. */
+    void end() {
+        if (usesSession) {
+            usesSession = false;
+            locks.releaseSession();
+        }
+    }
+}
