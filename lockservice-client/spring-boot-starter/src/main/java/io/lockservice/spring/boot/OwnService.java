@@ -32,7 +32,7 @@ record OwnService(String bean, ServiceParts parts) {
         }
         try {
             NamedBeanHolder<LockService> own = beans.resolveNamedBean(LockService.class);
-            return partsOf(own.getBeanInstance()).map(parts -> new OwnService(own.getBeanName(), parts));
+            return ServiceParts.of(own.getBeanInstance()).map(parts -> new OwnService(own.getBeanName(), parts));
         } catch (NoSuchBeanDefinitionException noneIsPrimary) {
             return Optional.empty();
         } catch (BeanCreationException failure) {
@@ -41,15 +41,6 @@ record OwnService(String bean, ServiceParts parts) {
                 return Optional.empty();
             }
             throw failure;
-        }
-    }
-
-    private static Optional<ServiceParts> partsOf(LockService service) {
-        try {
-            // A test may verify that nobody has called its mock.
-            return service.getClass().getName().contains("$MockitoMock$") ? Optional.empty() : ServiceParts.of(service);
-        } catch (RuntimeException notImplemented) {
-            return Optional.empty();
         }
     }
 }

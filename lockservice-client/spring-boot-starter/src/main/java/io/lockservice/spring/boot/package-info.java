@@ -67,7 +67,7 @@
  * </ul>
  *
  * <p><b>Stopping.</b> The instance first leaves the elections in which it does not lead. Closing the election and the client can take
- * 10 s each.
+ * a lease and the client's timeout.
  *
  * <ul>
  *   <li>The starter waits for scheduled and asynchronous methods, and for the tasks of beans that are an {@code ExecutorService} or one of

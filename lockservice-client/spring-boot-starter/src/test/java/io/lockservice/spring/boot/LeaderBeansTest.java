@@ -17,9 +17,16 @@ import io.lockservice.LockService;
 import io.lockservice.WriteOption;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.election.Candidate;
+import io.lockservice.client.election.LeaderElection;
+import io.lockservice.client.election.Leadership;
+import io.lockservice.client.metrics.ClientMetrics;
 import io.lockservice.client.service.LockServices;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +45,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.SmartLifecycle;
@@ -157,6 +165,81 @@ class LeaderBeansTest {
         first.close();
         instances.expect("a has saved", "database stops");
         assertEquals("7", found.get().orElseThrow().text());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shards", "candidacy"})
+    void allElectedWorkEndsBeforeAnyBeanStops(String kind) throws Exception {
+        var context = instances.start(
+                "a",
+                beans -> beans.registerBean(Database.class, () -> new Database(instances.diary, new AtomicBoolean())),
+                LONG_LEASE);
+        LockService service = context.getBean(LockService.class);
+        LeaderWork<Exception> work = hold -> {
+            noting("a").lead(hold);
+            service.write(instances.directory + "/position", "7", WriteOption.fencedBy(hold));
+            instances.diary.add("a has saved");
+        };
+        var unused = kind.equals("shards")
+                ? service.async().ownShards(instances.directory + "/queues", 1, (shard, hold) -> work.lead(hold))
+                : service.async().startCandidacy(instances.leadership, work);
+        instances.expect("database starts", "a works");
+        context.close();
+        instances.expect("a has saved", "database stops");
+    }
+
+    @Test
+    void anElectionOfTheFullClientEndsBeforeAnyBeanIsDestroyed() throws Exception {
+        DisposableBean database = () -> instances.diary.add("database closes");
+        var context =
+                instances.start("a", beans -> beans.registerBean(DisposableBean.class, () -> database), LONG_LEASE);
+        Candidate candidate = new Candidate() {
+            @Override
+            public void elected(Leadership leadership) {
+                instances.diary.add("a works");
+            }
+
+            @Override
+            public void revoked() {
+                instances.diary.add("a has stopped");
+            }
+        };
+        LeaderElection.candidate(context.getBean(LockServiceClient.class), instances.leadership, candidate);
+        instances.expect("a works");
+        context.close();
+        instances.expect("a has stopped", "database closes");
+    }
+
+    @Test
+    void aBeanStaysACandidateAfterARefusalAndAMetricSaysSo() throws Exception {
+        // The cell refuses a lock below a file.
+        observer.write(instances.directory + "/locks", "in the way");
+        var context = instances.start("a", leader(noting("a")), LONG_LEASE);
+        MeterRegistry meters = new SimpleMeterRegistry();
+        ClientMetrics.of(context.getBean(LockServiceClient.class)).bindTo(meters);
+        FunctionCounter refusals =
+                meters.get("lockservice.client.candidates.refusals").functionCounter();
+        until("the cell has refused it", () -> refusals.count() > 0);
+        assertEquals(1, meters.get("lockservice.client.candidates").gauge().value());
+        observer.delete(instances.directory + "/locks");
+        instances.expect("a works");
+        assertEquals(
+                1, meters.get("lockservice.client.candidates.leading").gauge().value());
+    }
+
+    @Test
+    void aBeanThatOnlyWaitsForTheInterruptGetsItAtOnce() throws Exception {
+        var context = instances.start(
+                "a",
+                leader(hold -> {
+                    instances.diary.add("a works");
+                    new CountDownLatch(1).await();
+                }),
+                LONG_LEASE,
+                "spring.lifecycle.timeout-per-shutdown-phase=1h");
+        instances.expect("a works");
+        context.close();
+        assertEquals("", instances.holder(instances.leadership));
     }
 
     @ParameterizedTest

@@ -7,6 +7,7 @@ import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.UserCode;
+import io.lockservice.client.service.ServiceParts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +47,11 @@ final class BeanCandidacy {
 
     private void stand(LockService service, String lock, Duration stopTimeout) {
         try {
-            service.elect(lock, this::lead, LockOption.retryOnError(), LockOption.stopTimeout(stopTimeout));
+            // Another implementation knows only the public option.
+            LockOption retries = ServiceParts.of(service).isPresent()
+                    ? ServiceParts.Option.OUTLAST_REFUSALS
+                    : LockOption.retryOnError();
+            service.elect(lock, this::lead, retries, LockOption.stopTimeout(stopTimeout));
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         } catch (Exception refused) {
@@ -58,7 +63,7 @@ final class BeanCandidacy {
         term = new Term(Thread.currentThread(), hold);
         try {
             announcements(hold, true).forEach(Runnable::run);
-            if (hold.isHeld()) {
+            if (ServiceParts.isHeld(hold)) {
                 work.lead(hold);
             }
         } finally {

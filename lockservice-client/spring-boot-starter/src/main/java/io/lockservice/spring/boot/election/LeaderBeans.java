@@ -5,6 +5,8 @@ import io.lockservice.Leads;
 import io.lockservice.LockService;
 import io.lockservice.client.lock.AnyName;
 import io.lockservice.client.protocol.Checked;
+import io.lockservice.client.service.ServiceParts;
+import io.lockservice.spring.boot.shutdown.OwnBeans;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -129,7 +131,12 @@ public final class LeaderBeans
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         if (event.getApplicationContext().equals(application)) {
+            // All elected work stops at the same time.
+            List<Runnable> others = OwnBeans.closedWith(application, LockService.class).stream()
+                    .map(ServiceParts::endElected)
+                    .toList();
             stop();
+            others.forEach(Runnable::run);
         }
     }
 
