@@ -133,7 +133,8 @@ class Client:
         The candidacy ends with `close`, or if `lead` returns or fails by itself while it still leads. After a temporary
         error of the client, or any error with `retry_on_error`, the program hands over, pauses and queues again.
 
-        If `lead` is an `async def`, await the result. Cancelling that task ends the candidacy too.
+        If `lead` is an `async def`, await the result. Cancelling that task ends the candidacy too. Work that looks at
+        its lock is then told as at a loss, and is cancelled only after half the timeout.
         """
         candidacy = Candidacy(self._sessions, name, _lock_fields(False, note, lock_delay), retry_on_error)
         if inspect.iscoroutinefunction(lead):
@@ -257,8 +258,9 @@ class Client:
         """Ends all locks, candidacies, registrations and watches.
 
         The work of a `with` or an `elect` is told as at a loss. It keeps its lock, and can read and write, until it
-        ends or the timeout is over. This call waits for that, unless its own thread runs such work. It does not wait
-        for the work under a lock from `acquire`, so stop that first.
+        ends or the timeout is over. Until it has seen the stop, it can also take further locks. This call waits for
+        that work, unless its own thread runs some. It does not wait for the work under a lock from `acquire`, so stop
+        that first.
         """
         self._sessions.close()
 

@@ -7,7 +7,7 @@ import random
 import threading
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ._call import Timing
 from ._cell import BRIEF_SECONDS
@@ -17,11 +17,16 @@ from ._lock import Lock, in_thread
 from ._replicas import log
 from ._session import Sessions
 
+if TYPE_CHECKING:
+    import asyncio
+
 _FIRST_PAUSE_SECONDS = 0.5
 _LONGEST_PAUSE_SECONDS = 30
 
 # After a leadership of this length, the pauses start short again.
 _STEADY_SECONDS = 10
+
+_LOSS_LOOK_SECONDS = 0.05
 
 
 class _Term:
@@ -42,6 +47,28 @@ class _Term:
             await lead(self.held._begin_block())
         except BaseException as error:
             self.failure = error
+
+    async def stop(self, work: asyncio.Future[None]) -> bool:
+        """Ends the work, and returns whether it had to be cancelled.
+
+        Work that looks at its lock first gets half the timeout to finish its step. A loss ends that time at once, and
+        so does a further cancellation.
+        """
+        import asyncio
+
+        session, stopped = self._session, Stopwatch()
+        grace = session._cell.timeout / 2 if session._is_looked_at else 0
+        if grace:
+            session._is_dismissed = True
+            session._notify()
+        with suppress(asyncio.CancelledError):
+            while not work.done() and (left := min(session._left(), grace - stopped.elapsed())) > 0:
+                await asyncio.wait([work], timeout=min(left, _LOSS_LOOK_SECONDS))
+        is_cancelled = work.cancel()
+        # This passes further cancellations on, and still waits for the work.
+        with suppress(asyncio.CancelledError):
+            await asyncio.gather(work, return_exceptions=True)
+        return is_cancelled
 
     def is_confirmed(self) -> bool:
         """Asks the cell, because the work can learn of a loss first. Without an answer, the lease decides."""
@@ -87,6 +114,7 @@ class Candidacy:
                     raise TypeError("give elect the `async def` itself or a functools.partial of it, and await elect")
                 seconds = self._judge(term, term.is_confirmed())
             finally:
+                term.held._end_block()
                 term.end()
 
     async def run_async(self, lead: Callable[[Lock], Any]) -> None:
@@ -105,10 +133,13 @@ class Candidacy:
                 # The work has a task of its own. Only so can the candidate tell its own cancellation from one inside.
                 work = asyncio.ensure_future(term.run(lead))
                 try:
-                    await asyncio.gather(work, return_exceptions=True)
+                    await asyncio.wait([work])
                 except asyncio.CancelledError:
+                    is_cancelled = await term.stop(work)
                     if term.failure:
                         raise term.failure from term.failure.__cause__
+                    if not is_cancelled:
+                        raise
                     work.result()
                     return
                 if term.failure and not isinstance(term.failure, (Exception, asyncio.CancelledError)):

@@ -56,13 +56,14 @@ class Lock:
         self._is_candidate = is_candidate
         self._session: Session | None = None
         self._worker: threading.Thread | None = None
+        self._enclosing: tuple[Session, ...] = ()
         self._is_used = False
         self._is_granted = False
         self._is_released = False
 
     def acquire(self) -> Lock:
         """Waits for the lock, also through outages once the client has reached the cell."""
-        return self._acquire_for(self._block())
+        return self._acquire_for(self._block(), self._sessions.enclosing())
 
     def _block(self) -> Block:
         # The cell has two names: its own, and "local".
@@ -71,16 +72,21 @@ class Lock:
     def _begin_block(self) -> Lock:
         """Notes that the calling thread or task works under this lock."""
         assert self._session
-        self._session._block = self._block()
+        self._session._begin_block(self._block())
         return self
 
-    def _acquire_for(self, block: Block) -> Lock:
+    def _end_block(self) -> None:
+        if self._session:
+            self._session._end_block()
+
+    def _acquire_for(self, block: Block, enclosing: tuple[Session, ...]) -> Lock:
         if self._is_used:
             raise RuntimeError(f"this object stands for one hold; call lock('{self.name}') again")
+        self._enclosing = () if self._is_candidate else enclosing
         is_nested = self._sessions.is_blocked_by_itself(block)
         nested = f"this thread or task already holds {self.name}, and a lock is not reentrant; use the outer hold"
         if is_nested and self._wait == math.inf:
-            self._sessions.check_open()
+            self._sessions.check_open(self._enclosing)
             raise Error("deadlock", nested)
         self._is_used, self._started = True, Stopwatch()
         try:
@@ -127,14 +133,17 @@ class Lock:
         self._looked = now
         return now - max(self._wait, self._resumed)
 
+    def _is_refused(self) -> bool:
+        return self._sessions.refuses(self._enclosing)
+
     def _is_over(self) -> bool:
-        return self._is_released or self._sessions.is_closing() or self._sessions.cell.is_overdue(self._late())
+        return self._is_released or self._is_refused() or self._sessions.cell.is_overdue(self._late())
 
     def _timing(self) -> Timing:
         return Timing(self._sessions.cell.timeout, patience=max(0, self._left()) + BRIEF_SECONDS)
 
     def _check_wanted(self) -> None:
-        self._sessions.check_open()
+        self._sessions.check_open(self._enclosing)
         if self._is_released:
             raise Closed("closed", f"the wait for {self.name} was cancelled")
 
@@ -142,7 +151,7 @@ class Lock:
         if self._session is None or self._session._is_over:
             if self._session:
                 self._session._close(0)
-            self._session = self._sessions.open(None, self._is_over, self._timing())
+            self._session = self._sessions.open(None, self._is_over, self._timing(), self._enclosing)
             self._check_wanted()
         session = self._session
         session._was_granted = False
@@ -153,11 +162,12 @@ class Lock:
         if response.status == 202:
             session._is_queued = True
             session._notify()
-            session._wait(lambda: session._was_granted, self._left())
+            session._wait(lambda: session._was_granted or self._is_refused(), self._left())
             return
         session._is_queued = False
         session._rely(self._is_over)
         self.token, self.sequencer = response.json()["token"], response.json()["sequencer"]
+        session._lock_name, session._is_leader = self.name, self._is_candidate
         session._worker, session._sequencer = self._worker, self.sequencer
         # A close that has not seen the worker releases the lock.
         self._check_wanted()
@@ -193,6 +203,7 @@ class Lock:
         return self.acquire()._begin_block()
 
     def __exit__(self, *exception: object) -> None:
+        self._end_block()
         self.release()
         self._report_loss(exception[1] if exception else None)
 
@@ -200,15 +211,16 @@ class Lock:
         import asyncio
 
         self._worker = threading.current_thread()
-        block = self._block()
+        block, enclosing = self._block(), self._sessions.enclosing()
         try:
-            return (await in_thread(lambda: self._acquire_for(block)))._begin_block()
+            return (await in_thread(lambda: self._acquire_for(block, enclosing)))._begin_block()
         except asyncio.CancelledError:
             # The thread still waits.
             await in_thread(self.release)
             raise
 
     async def __aexit__(self, *exception: object) -> None:
+        self._end_block()
         await in_thread(self.release)
         self._report_loss(exception[1] if exception else None)
 

@@ -11,6 +11,7 @@ import threading
 import time
 from collections.abc import Callable, Mapping
 from contextlib import nullcontext, suppress
+from contextvars import ContextVar
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -40,6 +41,9 @@ _JSON = {"Content-Type": "application/json"}
 # The sessions of all clients that the cell may still have.
 _open: set[Session] = set()
 
+# The sessions of the blocks around the running code. Tasks and `asyncio.to_thread` inherit them.
+_enclosing: ContextVar[tuple[Session, ...]] = ContextVar("lockservice", default=())
+
 
 class Block(NamedTuple):
     """A `with` or a leader's work: the lock's name within the cell, and the thread or task that runs it."""
@@ -64,18 +68,37 @@ class Sessions:
         self.waiting: dict[int, set[Session]] = {}
         # Keep-alives never wait behind calls.
         self.turns = Turns()
+        self._warned = threading.Lock()
 
     def is_closing(self) -> bool:
         return self._closing is not None
 
-    def check_open(self) -> None:
-        if self.is_closing():
+    def enclosing(self) -> tuple[Session, ...]:
+        """The sessions of this client's blocks around the caller."""
+        return tuple(each for each in _enclosing.get() if each._client is self)
+
+    def refuses(self, enclosing: tuple[Session, ...]) -> bool:
+        """Whether the close ends a wait inside these blocks. It spares work that has not seen the stop."""
+        if self._closing is None:
+            return False
+        running = [each for each in enclosing if each._worker]
+        # A leader needs the other half of the time for its last write.
+        is_late = self._closing.elapsed() >= self.cell.timeout / 2
+        has_quit = any(each._is_told or each._is_over or (each._is_leader and is_late) for each in running)
+        return has_quit or not running or self.cell.refuses_calls
+
+    def check_open(self, enclosing: tuple[Session, ...] = ()) -> None:
+        if self.refuses(enclosing):
             raise Closed("closed", "this client is closed")
 
     def open(
-        self, name: str | None = None, is_over: Callable[[], bool] | None = None, timing: Timing | None = None
+        self,
+        name: str | None = None,
+        is_over: Callable[[], bool] | None = None,
+        timing: Timing | None = None,
+        enclosing: tuple[Session, ...] = (),
     ) -> Session:
-        self.check_open()
+        self.check_open(enclosing)
         host = re.sub("[^!-~]", "", socket.gethostname())[:64] or "unknown"
         fields = {"client": (name or self._name)[:128], "leaseMs": round(self.lease * 1000)}
         sent = Stopwatch()
@@ -84,12 +107,12 @@ class Sessions:
                 "POST", "/v1/sessions", fields, {"Lockservice-Host": host}, timing, is_over
             ).json()
         except OutcomeUnknown as error:
-            self.check_open()
+            self.check_open(enclosing)
             raise without_effect(error, "no session was opened") from error
-        session = Session(self, opened, sent)
-        if self.is_closing():
+        session = Session(self, opened, sent, enclosing)
+        if self.refuses(enclosing):
             session._close(0)
-        self.check_open()
+        self.check_open(enclosing)
         return session
 
     def request(self, method: str, path: str, body: Any, headers: Mapping[str, str], wait: float) -> Response:
@@ -122,7 +145,7 @@ class Sessions:
         """Tells the holders, and ends the waits and registrations. Returns the time since the first close."""
         started = self._closing = self._closing or Stopwatch()
         for each in self._own():
-            if each._is_relied_on:
+            if each._is_relied_on or not self.refuses(each._enclosing):
                 each._notify()
             else:
                 each._close(0)
@@ -136,6 +159,13 @@ class Sessions:
 
         wait(cell.timeout - started.elapsed(), lambda each: each._worker is not None)
         cell.refuses_calls = True
+        unfinished = sorted(each._lock_name for each in self._own() if each._worker)
+        if unfinished and self._warned.acquire(blocking=False):
+            log.warning(
+                "the client closes, but the work under %s has not ended; its locks stay until their lease ends. "
+                "End the work sooner, or raise the client's timeout",
+                ", ".join(unfinished),
+            )
         # If the work has not stopped, its lease runs out.
         for each in self._own():
             if not each._worker:
@@ -157,7 +187,9 @@ def _close_all() -> None:
 class Session:
     """A session that a thread keeps alive. It is lost for good when its lease may have run out."""
 
-    def __init__(self, client: Sessions, opened: dict[str, Any], sent: Stopwatch) -> None:
+    def __init__(
+        self, client: Sessions, opened: dict[str, Any], sent: Stopwatch, enclosing: tuple[Session, ...]
+    ) -> None:
         self.id: str = opened["session"]
         self._client = client
         self._cell = client.cell
@@ -171,6 +203,13 @@ class Session:
         self._worker: threading.Thread | None = None
         self._sequencer: str | None = None
         self._block: Block | None = None
+        self._lock_name = ""
+        self._is_leader = False
+        # The blocks inside which it waits for its lock.
+        self._enclosing = enclosing
+        # Whether its candidacy has ended, and whether the program has ever asked about its lease.
+        self._is_dismissed = False
+        self._is_looked_at = False
         self._is_over = False
         # Why it has ended, unless the program has closed it, and whether the program has seen the end.
         self._loss: str | None = None
@@ -187,9 +226,21 @@ class Session:
         """How much of a lease a program may use. The margin leaves it time to stop."""
         return lease_ms / 1000 * (1 - _DRIFT) - min(1, self._lease / 6)
 
+    def _begin_block(self, block: Block) -> None:
+        self._block, self._enclosing = block, ()
+        _enclosing.set((*(each for each in _enclosing.get() if each._worker), self))
+
+    def _end_block(self) -> None:
+        """A thread that lives on must not keep the session and its client from the garbage collector."""
+        _enclosing.set(tuple(each for each in _enclosing.get() if each is not self))
+
+    def _must_stop(self) -> bool:
+        return self._is_dismissed or self._client.is_closing()
+
     def remaining(self) -> float:
         """For how many seconds the session certainly lives without another reply of the cell. 0 once it is lost."""
-        left = 0 if self._client.is_closing() else self._left()
+        self._is_looked_at = True
+        left = 0 if self._must_stop() else self._left()
         self._is_told |= left == 0
         return left
 
@@ -204,8 +255,9 @@ class Session:
 
     def wait_lost(self, timeout: float | None = None) -> bool:
         """Waits until the session is lost or closed. Returns False if the timeout came first."""
-        self._wait(self._client.is_closing, timeout)
-        has_ended = self._is_over or self._client.is_closing()
+        self._is_looked_at = True
+        self._wait(self._must_stop, timeout)
+        has_ended = self._is_over or self._must_stop()
         self._is_told |= has_ended
         return has_ended
 

@@ -117,6 +117,14 @@ class Commands:
                     say(f"told {name}")
                 time.sleep(0.05)
 
+    def nest(self, name: str, end: str) -> None:
+        with client.lock(name) as held:
+            say(f"works {name} {held.token}")
+            while not os.path.exists(end):
+                time.sleep(0.05)
+            with client.lock(f"{name}-inner") as inner:
+                client.write(f"{name}-data", "", sequencer=inner.sequencer)
+
     def hold(self, name: str, part: str, wait_ms: str = "") -> None:
         play(part, lambda: self.run_block(client.lock(name, wait=int(wait_ms) / 1000 if wait_ms else None), part))
 
@@ -228,11 +236,25 @@ class Commands:
 
 
 class AsyncCommands(Commands):
-    """Runs `hold` and `stand` as tasks of one event loop."""
+    """Runs `nest`, `hold` and `stand` as tasks of one event loop."""
 
     def __init__(self) -> None:
         self.loop = asyncio.new_event_loop()
         threading.Thread(target=self.loop.run_forever, daemon=True).start()
+
+    def nest(self, name: str, end: str) -> None:
+        async def write() -> None:
+            async with client.lock(f"{name}-inner") as inner:
+                await asyncio.to_thread(client.write, f"{name}-data", "", sequencer=inner.sequencer)
+
+        async def block() -> None:
+            async with client.lock(name) as held:
+                say(f"works {name} {held.token}")
+                while not await asyncio.to_thread(os.path.exists, end):
+                    await asyncio.sleep(0.05)
+                await asyncio.create_task(write())
+
+        asyncio.run_coroutine_threadsafe(block(), self.loop).result()
 
     def run_block(self, lock: lockservice.Lock, part: str) -> None:
         async def block() -> None:

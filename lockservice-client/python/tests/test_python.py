@@ -13,7 +13,7 @@ import sys
 import threading
 import time
 import unittest
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
 from queue import SimpleQueue
 from typing import Any
@@ -247,6 +247,65 @@ class PythonTest(CellTest):
         with self.assertLogs("lockservice"), self.assertRaises(TimeoutError):
             asyncio.run(self.client.elect(self.name, lead, retry_on_error=True))
         self.assertIsNone(self.client.leader(self.name))
+
+    def cancel_leader(self, client: lockservice.Client, step: Callable[[lockservice.Lock], Awaitable[object]]) -> bool:
+        """Cancels an election during a step of its leader. Returns whether the step has run to its end."""
+        steps: list[object] = []
+
+        async def run() -> None:
+            async def lead(held: lockservice.Lock) -> None:
+                while held.is_held():
+                    election.cancel()
+                    steps.append(await step(held))
+
+            election = asyncio.ensure_future(client.elect(self.name, lead))
+            await asyncio.wait([election])
+            self.assertTrue(election.cancelled())
+
+        asyncio.run(run())
+        self.assertIsNone(self.client.leader(self.name))
+        return len(steps) == 1
+
+    def test_a_cancelled_election_lets_its_leader_finish_the_step(self) -> None:
+        def write(held: lockservice.Lock) -> Awaitable[str]:
+            return asyncio.to_thread(self.client.write, self.name + "-file", "", sequencer=held.sequencer)
+
+        self.assertTrue(self.cancel_leader(self.client, write))
+
+    def test_a_step_is_cancelled_after_half_the_timeout_and_at_a_loss(self) -> None:
+        async def lose(held: lockservice.Lock) -> None:
+            await held.lost()
+            await asyncio.to_thread(self.client.request, "DELETE", f"/v1/locks{self.name}?force=true")
+            await asyncio.Event().wait()
+
+        with lockservice.Client(lease=600, timeout=3) as client:
+            self.assertFalse(self.cancel_leader(client, lambda _: asyncio.Event().wait()))
+        with lockservice.Client(lease=600, timeout=3600) as client:
+            self.assertFalse(self.cancel_leader(client, lose))
+
+    def test_a_leader_that_never_looks_at_its_lock_is_cancelled_at_once(self) -> None:
+        async def run() -> None:
+            async def lead(_: lockservice.Lock) -> None:
+                election.cancel()
+                await asyncio.Event().wait()
+
+            election = asyncio.ensure_future(client.elect(self.name, lead))
+            await asyncio.wait([election])
+            self.assertTrue(election.cancelled())
+
+        with lockservice.Client(lease=600, timeout=3600) as client:
+            asyncio.run(run())
+
+    def test_a_close_ends_the_wait_of_a_leader_in_time_for_its_last_write(self) -> None:
+        def lead(held: lockservice.Lock) -> None:
+            client.close()
+            with client.lock(self.name + "-free"):
+                self.assertRaises(lockservice.Closed, client.lock(self.name + "-taken").acquire)
+            client.write(self.name + "-file", "last", sequencer=held.sequencer)
+
+        with self.client.lock(self.name + "-taken"), lockservice.Client(lease=600, timeout=6) as client:
+            client.elect(self.name, lead)
+        self.assertEqual("last", self.client.read(self.name + "-file").text)
 
     def test_a_cancellation_inside_the_work_ends_no_candidacy(self) -> None:
         async def lead(held: lockservice.Lock) -> None:
