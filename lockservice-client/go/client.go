@@ -58,8 +58,8 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 // Close ends all locks, candidacies, registrations and watches, and waits for that up to the timeout.
 //
 // The work of WithLock or Elect is told as at a loss. It keeps its lock, and can read and write with another context,
-// until it returns. So it must not wait for Close. Close does not wait for the work under a lock from Lock or TryLock,
-// so stop that first.
+// until it returns. With [Lock.StepContext] it can also take further locks. It must not wait for Close. Close does not
+// wait for the work under a lock from Lock or TryLock, so stop that first.
 func (c *Client) Close() (err error) {
 	c.closing.Do(func() { err = c.close() })
 	return err
@@ -69,13 +69,24 @@ func (c *Client) close() error {
 	defer c.cell.stop()
 	started, timeout := time.Now(), c.cell.options.Timeout
 	c.stop()
-	for _, waiterOrInstance := range c.sessionsThat(func(s *Session) bool { return !s.isReliedOn }) {
+	isRefused := func(s *Session) bool { return !s.isReliedOn && s.admitted.Err() != nil }
+	for _, waiterOrInstance := range c.sessionsThat(isRefused) {
 		waiterOrInstance.abandon()
 	}
-	working := c.sessionsThat(func(s *Session) bool { return s.hasWork })
-	awaitAll(working, timeout, func(s *Session) chan struct{} { return s.abandoned })
+	hasWork := func(s *Session) bool { return s.hasWork }
+	var working []*Session
+	// Meanwhile the work may begin further blocks.
+	for more := c.sessionsThat(hasWork); len(more) > 0 && since(started) < timeout; more = c.sessionsThat(hasWork) {
+		working = append(working, more...)
+		awaitAll(more, timeout-since(started), func(s *Session) chan struct{} { return s.abandoned })
+	}
 
 	c.cell.stopServing()
+	for _, each := range c.sessionsThat(hasWork) {
+		working = append(working, each)
+		c.cell.options.Logf("lockservice: the client closes, but the work under %s has not ended; "+
+			"its lock stays until the lease ends. End the work sooner, or raise the client's Timeout", each.lockName)
+	}
 	// If the work has not stopped, its lease runs out.
 	idle := c.sessionsThat(func(s *Session) bool { return !s.hasWork })
 	for _, each := range idle {
@@ -91,6 +102,17 @@ func (c *Client) close() error {
 		}
 	}
 	return nil
+}
+
+// stepKey marks a [Lock.StepContext]. Its value is the client.
+type stepKey struct{}
+
+// admission returns a context that ends when Close refuses a wait with ctx. Close spares the waits of a step.
+func (c *Client) admission(ctx context.Context) context.Context {
+	if ctx.Value(stepKey{}) == c {
+		return c.cell.serving
+	}
+	return c.ctx
 }
 
 func (c *Client) sessionsThat(match func(*Session) bool) (found []*Session) {

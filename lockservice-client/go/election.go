@@ -23,7 +23,7 @@ func RetryOnError() LockOption {
 }
 
 // Elect calls lead each time this program becomes the leader. The context of lead is cancelled when the lock may be
-// lost, and lead must then return soon.
+// lost or the candidacy ends, and lead must then return soon. To finish a step first, give it [Lock.StepContext].
 //
 // The candidacy ends with ctx, with [Client.Close], or if lead returns while it still leads. In the last case Elect
 // returns the result of lead. But after a temporary error of the client, or any error with [RetryOnError], the program
@@ -85,7 +85,15 @@ func (c *Client) serveTerm(
 	lock.session.logLoss = logEnd
 	lock.session.mutex.Unlock()
 
-	err = lock.run(ctx, lead)
+	err = lock.run(ctx, func(working context.Context, _ *Lock) error {
+		go func() {
+			<-working.Done()
+			// The other half of the time is for the last write.
+			sleep(lock.StepContext(), c.cell.options.Timeout/2)
+			lock.session.endStep()
+		}()
+		return lead(working, lock)
+	})
 	switch stillLed = c.confirms(ctx, lock); {
 	case lock.loss() != "":
 		logEnd(lock.loss())

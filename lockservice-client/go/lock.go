@@ -83,6 +83,13 @@ func (l *Lock) Context() context.Context {
 	return l.session.ctx
 }
 
+// StepContext is for a step that an orderly stop should not cut short. It is cancelled at once when the lock may be
+// lost, or is released. After a stop it lasts for half the client's timeout in [Client.Elect], and otherwise until
+// [Client.Close] stops waiting. Until then, a call with it can take further locks.
+func (l *Lock) StepContext() context.Context {
+	return l.session.step
+}
+
 // Remaining says for how long the lock is certainly held without another reply of the cell.
 func (l *Lock) Remaining() time.Duration {
 	return l.session.Remaining()

@@ -34,7 +34,7 @@ func (c *Client) Register(ctx context.Context, service string, instance Instance
 	instance.ID = ""
 	r := &Registration{}
 	register := func(ctx context.Context) error {
-		s, err := c.open(ctx, name, time.Time{})
+		s, err := c.open(ctx, c.ctx, name, time.Time{})
 		if err != nil {
 			return err
 		}

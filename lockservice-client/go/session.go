@@ -29,6 +29,13 @@ type Session struct {
 	ID string
 
 	client *Client
+	// admitted ends when Close refuses the call that has opened it.
+	admitted context.Context
+	// step ends with kept, or earlier if a leader has had its time to stop.
+	step    context.Context
+	endStep context.CancelFunc
+	// lockName is set before hasWork.
+	lockName string
 	// kept ends with the keep-alives. ctx also ends with the client, which tells the work to stop.
 	kept, ctx          context.Context
 	end                context.CancelFunc
@@ -63,7 +70,7 @@ type keptAlive struct {
 
 // Session opens a session for requests of your own, such as for ephemeral files.
 func (c *Client) Session(ctx context.Context) (*Session, error) {
-	s, err := c.open(ctx, c.cell.options.Name, time.Time{})
+	s, err := c.open(ctx, c.ctx, c.cell.options.Name, time.Time{})
 	if err != nil {
 		return nil, err
 	}
@@ -75,18 +82,18 @@ func (c *Client) Session(ctx context.Context) (*Session, error) {
 }
 
 // open does not cancel its request with the context, because nobody could then close the session that it opens.
-func (c *Client) open(ctx context.Context, name string, limit time.Time) (*Session, error) {
+func (c *Client) open(ctx, admitted context.Context, name string, limit time.Time) (*Session, error) {
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	if c.ctx.Err() != nil {
+	if admitted.Err() != nil {
 		return nil, ErrClosed
 	}
 	var s *Session
 	opened := make(chan error)
 	go func() {
 		var err error
-		s, err = c.openInCell(name, limit)
+		s, err = c.openInCell(admitted, name, limit)
 		select {
 		case opened <- err:
 		case <-ctx.Done():
@@ -103,7 +110,7 @@ func (c *Client) open(ctx context.Context, name string, limit time.Time) (*Sessi
 	}
 }
 
-func (c *Client) openInCell(name string, limit time.Time) (*Session, error) {
+func (c *Client) openInCell(admitted context.Context, name string, limit time.Time) (*Session, error) {
 	lease := c.cell.options.Lease
 	header := http.Header{}
 	if host, _ := os.Hostname(); tokenForm.MatchString(host) {
@@ -125,10 +132,12 @@ func (c *Client) openInCell(name string, limit time.Time) (*Session, error) {
 		stopKeeping()
 		tell()
 	}
+	s.admitted = admitted
+	s.step, s.endStep = context.WithCancel(context.WithValue(kept, stepKey{}, c))
 	s.logLoss = func(why string) { c.cell.options.Logf("lockservice: session %s is lost: %s", s.ID, why) }
 	s.trust(sent, lease.Milliseconds())
 	c.sessions.Store(s, nil)
-	if c.ctx.Err() != nil {
+	if admitted.Err() != nil {
 		s.abandon()
 		return nil, ErrClosed
 	}
@@ -185,10 +194,10 @@ func (s *Session) Context() context.Context {
 func (s *Session) rely(ctx context.Context, hasWork bool, limit time.Time) error {
 	timer := time.NewTimer(s.client.cell.within(limit, s.client.cell.options.Timeout))
 	defer timer.Stop()
-	for s.Remaining() == 0 {
+	for s.lease() == 0 || s.kept.Err() != nil {
 		select {
 		case <-s.renewed:
-		case <-s.ctx.Done():
+		case <-s.kept.Done():
 			return ErrSessionExpired
 		case <-ctx.Done():
 			return ctx.Err()
@@ -199,13 +208,13 @@ func (s *Session) rely(ctx context.Context, hasWork bool, limit time.Time) error
 	s.mutex.Lock()
 	s.isReliedOn, s.hasWork = true, hasWork
 	s.mutex.Unlock()
-	if s.client.ctx.Err() != nil {
+	if s.admitted.Err() != nil {
 		// Close may have released the lock.
 		return ErrClosed
 	}
 	go func() {
-		for sleep(s.ctx, shorter(s.Remaining(), lookEvery)) {
-			// Remaining cancels the context when the lease has run out.
+		for sleep(s.kept, shorter(s.lease(), lookEvery)) {
+			// lease cancels the contexts when it has run out, also during a stop.
 			continue
 		}
 	}()

@@ -26,6 +26,8 @@ type wait struct {
 	put     Request
 	how     patience
 	session *Session
+	// admitted ends when Close refuses this wait.
+	admitted context.Context
 	// isTaken says that the cell has answered the last request with a place in the queue.
 	isTaken bool
 	// refusal is the cell's last answer, if the wait has gone on after it.
@@ -41,13 +43,16 @@ func (c *Client) acquire(ctx context.Context, name string, fields map[string]any
 		return nil, errors.New("lockservice: RetryOnError is only for Elect; leave it out for a lock")
 	}
 	w := &wait{client: c, name: name, put: Request{Method: "PUT", Path: path, Body: fields}, how: how}
+	if w.admitted = c.ctx; how != campaigns {
+		w.admitted = c.admission(ctx)
+	}
 	if how == tries {
 		w.put.limit = time.Now()
 	} else {
 		// The queue entry stays after the request, and a keep-alive brings the news of the grant.
 		fields["waitMs"], fields["keepPlace"] = 1, true
 	}
-	wanted, cancel := either(ctx, c.ctx)
+	wanted, cancel := either(ctx, w.admitted)
 	defer cancel()
 	lock, err := w.run(wanted)
 	if err != nil {
@@ -64,7 +69,7 @@ func (w *wait) run(ctx context.Context) (*Lock, error) {
 		mayWait := w.how == campaigns || w.how != tries && cell.wasAccepted.Load()
 		// The node is missing only if somebody has deleted it during the request.
 		passes := err != nil && (cell.isTemporary(err) || errors.Is(err, ErrNotFound))
-		if !mayWait || !passes || ctx.Err() != nil || w.client.ctx.Err() != nil {
+		if !mayWait || !passes || ctx.Err() != nil || w.admitted.Err() != nil {
 			return lock, err
 		}
 		if errors.Is(err, ErrSessionExpired) {
@@ -80,7 +85,7 @@ func (w *wait) run(ctx context.Context) (*Lock, error) {
 
 func (w *wait) ask(ctx context.Context) (_ *Lock, err error) {
 	if w.session == nil {
-		if w.session, err = w.client.open(ctx, w.client.cell.options.Name, w.put.limit); err != nil {
+		if w.session, err = w.client.open(ctx, w.admitted, w.client.cell.options.Name, w.put.limit); err != nil {
 			return nil, err
 		}
 	}
@@ -95,6 +100,7 @@ func (w *wait) ask(ctx context.Context) (_ *Lock, err error) {
 			if err := response.JSON(lock); err != nil {
 				return nil, err
 			}
+			s.lockName = w.name
 			return lock, s.rely(ctx, w.how >= works, w.put.limit)
 		}
 		notify(s.queued)
@@ -129,7 +135,7 @@ func (w *wait) leave() {
 
 // failure makes the caller's error from the last one.
 func (w *wait) failure(ctx context.Context, err error) error {
-	if ctx.Err() == nil && w.client.ctx.Err() != nil {
+	if ctx.Err() == nil && w.admitted.Err() != nil {
 		return ErrClosed
 	}
 	isUnanswered := err == context.DeadlineExceeded && !w.isTaken && w.how != campaigns

@@ -83,6 +83,8 @@ func run(ctx context.Context, verb, name, second, third string) (any, error) {
 		return lock(ctx, name, second)
 	case "work":
 		return "ok", work(ctx, name, second, third != "")
+	case "nest":
+		return "ok", nest(ctx, name, second)
 	case "hold":
 		return "ok", part{name, second}.hold(ctx, third)
 	case "stand":
@@ -209,6 +211,19 @@ func work(ctx context.Context, name, end string, looks bool) error {
 			time.Sleep(50 * time.Millisecond)
 		}
 		return nil
+	})
+}
+
+func nest(ctx context.Context, name, end string) error {
+	return client.WithLock(ctx, name, func(_ context.Context, lock *lockservice.Lock) error {
+		fmt.Println("works", name, lock.Token)
+		for _, err := os.Stat(end); err != nil; _, err = os.Stat(end) {
+			time.Sleep(50 * time.Millisecond)
+		}
+		return client.WithLock(lock.StepContext(), name+"-inner", func(_ context.Context, inner *lockservice.Lock) error {
+			_, err := client.Write(inner.StepContext(), name+"-data", nil, lockservice.FencedBy(inner.Sequencer))
+			return err
+		})
 	})
 }
 

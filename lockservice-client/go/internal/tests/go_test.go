@@ -47,6 +47,44 @@ func TestTwoClosesWaitForTheWork(t *testing.T) {
 	expect(t, err, lockservice.ErrClosed)
 }
 
+func TestALeaderFinishesItsStepButALossCancelsThatAtOnce(t *testing.T) {
+	for _, way := range []string{"close", "cancel"} {
+		t.Run(way, func(t *testing.T) {
+			client, name := connect(t)
+			ctx, stop := context.WithCancel(background)
+			defer stop()
+			if way == "close" {
+				stop = func() { go client.Close() }
+			}
+			err := client.Elect(ctx, name, func(ctx context.Context, lock *lockservice.Lock) error {
+				stop()
+				<-ctx.Done()
+				_, err := client.Write(lock.StepContext(), name+"-file", nil, lockservice.FencedBy(lock.Sequencer))
+				expect(t, err, nil)
+				_, err = client.Do(background, lockservice.Request{Method: "DELETE", Path: "/v1/locks" + name + "?force=true"})
+				expect(t, err, nil)
+				<-lock.StepContext().Done()
+				return nil
+			})
+			expect(t, err, map[string]error{"close": lockservice.ErrClosed, "cancel": context.Canceled}[way])
+		})
+	}
+}
+
+func TestACloseEndsTheStepOfALeaderInTimeForItsLastWrite(t *testing.T) {
+	observer, name := connect(t)
+	client, err := lockservice.New(lockservice.Options{Lease: 10 * time.Minute, Timeout: 6 * time.Second})
+	expect(t, err, nil)
+	expect(t, client.Elect(background, name, func(_ context.Context, lock *lockservice.Lock) error {
+		go client.Close()
+		<-lock.StepContext().Done()
+		_, err := client.Write(background, name+"-file", nil, lockservice.FencedBy(lock.Sequencer))
+		return err
+	}), lockservice.ErrClosed)
+	_, err = observer.Read(background, name+"-file")
+	expect(t, err, nil)
+}
+
 func TestAWriteHasOneFence(t *testing.T) {
 	client, name := connect(t)
 	expect(t, client.WithLock(background, name, func(ctx context.Context, lock *lockservice.Lock) error {
