@@ -57,7 +57,8 @@ class Client {
     /** @type {Api.Client['lock']} */
     async lock(name, options = {}) {
         const acquired = await acquire(this.#sessions, name, options, false);
-        return lockOf(acquired, acquired.session.signal);
+        const { signal, ended } = acquired.session;
+        return lockOf(acquired, { signal, stepSignal: ended });
     }
 
     /** @template T @param {string} name @param {(lock: Api.Lock) => T | Promise<T>} work @param {Api.LockOptions} options */

@@ -38,6 +38,16 @@ function anyOf(...signals) {
     return { signal: controller.signal, unlink };
 }
 
+/** A signal that aborts with the reason of `first` once both have aborted. @param {AbortSignal} first @param {AbortSignal} second */
+function bothOf(first, second) {
+    const controller = sharedController();
+    const look = () => first.aborted && second.aborted && controller.abort(first.reason);
+    const unlink = () => [first, second].forEach((each) => each.removeEventListener('abort', look));
+    [first, second].forEach((each) => each.addEventListener('abort', look));
+    look();
+    return { signal: controller.signal, unlink };
+}
+
 /**
  * Resolves after `ms`, or when a signal aborts. A pause in the background does not keep the program running.
  * @param {number} ms @param {Signal[]} signals @returns {Promise<void>}
@@ -57,4 +67,4 @@ function pause(ms, signals, isBackground = false) {
     });
 }
 
-module.exports = { anyOf, backoffMs, pause, sharedController, spreadMs, stopwatch };
+module.exports = { anyOf, backoffMs, bothOf, pause, sharedController, spreadMs, stopwatch };

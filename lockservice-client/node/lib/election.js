@@ -69,7 +69,10 @@ class Candidacy {
         if (result.status === 'fulfilled') return stillLeads ? undefined : 0;
         const error = result.reason;
         const pauseMs = stillLeads ? this.#pauseAfter(error) : 0;
-        if (stillLeads || (error !== lock.signal.reason && Object(error).name !== 'AbortError')) {
+        if (
+            stillLeads ||
+            (![lock.signal.reason, lock.stepSignal.reason].includes(error) && Object(error).name !== 'AbortError')
+        ) {
             log(`the former leader of ${this.#name} has failed: ${error}`);
         }
         return pauseMs;

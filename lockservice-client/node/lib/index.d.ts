@@ -86,8 +86,13 @@ export interface Lock {
     readonly token: number;
     /** Proves this hold to the cell, see `write`. */
     readonly sequencer: string;
-    /** Aborts when the lock may be lost, or is released. */
+    /** Aborts when the lock may be lost, or is released, and when the work must stop. */
     readonly signal: AbortSignal;
+    /**
+     * For a step that an orderly stop should not cut short. It aborts at once when the lock may be lost, or is released.
+     * After a stop it lasts for half the client's timeout in `elect`, and otherwise until `close` stops waiting.
+     */
+    readonly stepSignal: AbortSignal;
     /** Asks this machine's clock, so after a pause it knows sooner than the signal. Once it is false, it stays so. */
     isHeld(): boolean;
     /** For how long the lock is certainly held without another reply of the cell. */
@@ -197,8 +202,8 @@ export class Client {
     request(method: string, path: string, options?: RequestOptions): Promise<Reply>;
     /**
      * Ends all locks, candidacies, registrations and watches. The work of `withLock` or `elect` is told as at a loss. It keeps its
-     * lock, and can read and write, until it ends or the timeout is over. This call waits for that. It does not wait for the work
-     * under a lock from `lock`, so stop that first.
+     * lock, and can read and write, until it ends or the timeout is over. Until it has seen the stop, it can also take further locks.
+     * This call waits for that work. It does not wait for the work under a lock from `lock`, so stop that first.
      */
     close(): Promise<void>;
 }

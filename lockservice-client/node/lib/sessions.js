@@ -4,11 +4,14 @@
 
 const { hostname } = require('node:os');
 const { BRIEF_MS, Cell } = require('./cell.js');
-const { anyOf, pause, sharedController, stopwatch } = require('./clock.js');
+const { anyOf, bothOf, pause, sharedController, stopwatch } = require('./clock.js');
 const { closed, hasCode, withoutEffect } = require('./errors.js');
 const { Session } = require('./session.js');
 
 /** @typedef {import('./cell.js').Options} Options */
+/** @typedef {import('./work.js').Work} Work */
+
+const CLOSED = 'the client is closed';
 
 /** Resolves when all have settled, or after `ms`. @param {unknown[]} promises @param {number} ms */
 function settled(promises, ms) {
@@ -25,8 +28,8 @@ class Sessions {
     #closed;
     /** Those that the cell may still have. @type {Set<Session>} */
     all = new Set();
-    /** The work under locks that has not ended. @type {Set<Promise<unknown>>} */
-    running = new Set();
+    /** The work under locks that has not ended. @type {Map<Work, Promise<unknown>>} */
+    running = new Map();
 
     /** @param {import('./settings.js').Settings} settings */
     constructor(settings) {
@@ -36,14 +39,17 @@ class Sessions {
     /**
      * Runs `call` with a signal that also aborts when the close begins.
      * @template T @param {AbortSignal | undefined} given @param {(signal: AbortSignal) => Promise<T>} call
+     * @param {Work[]} enclosing the work around the call. The close spares the call until some of that work quits
      */
-    async untilClosing(given, call) {
-        const { signal, unlink } = anyOf(given, this.closing);
+    async untilClosing(given, call, enclosing = []) {
+        const quit = anyOf(...(enclosing.length > 0 ? enclosing.map((each) => each.quit) : [this.closing]));
+        const refused = bothOf(this.closing, quit.signal);
+        const { signal, unlink } = anyOf(given, refused.signal, this.cell.refusing);
         try {
             signal.throwIfAborted();
             return await call(signal);
         } finally {
-            unlink();
+            [unlink, refused.unlink, quit.unlink].forEach((each) => each());
         }
     }
 
@@ -72,7 +78,9 @@ class Sessions {
             Promise.allSettled([opening.then((unwanted) => unwanted.close(true))]);
             throw signal.reason;
         }
-        return opening.catch((error) => Promise.reject(withoutEffect(error)));
+        const session = await opening.catch((error) => Promise.reject(withoutEffect(error)));
+        if (this.closing.aborted) session.tell(CLOSED);
+        return session;
     }
 
     /**
@@ -85,7 +93,7 @@ class Sessions {
         } catch (error) {
             const sent = Object.values(options.headers ?? {});
             for (const { work } of hasCode(error, 'sequencer-invalid') ? this.all : []) {
-                if (work && sent.includes(work.acquired.grant.sequencer)) work.isTold = true;
+                if (work && sent.includes(work.acquired.grant.sequencer)) work.notice();
             }
             throw error;
         }
@@ -99,10 +107,19 @@ class Sessions {
         const { timeoutMs } = this.cell.settings;
         const elapsed = stopwatch();
         this.#closing.abort(closed());
-        this.all.forEach((each) => (each.isReliedOn ? each.tell('the client is closed') : each.close(true)));
-        if (this.running.size > 0) await settled([...this.running], timeoutMs);
+        this.all.forEach((each) => (each.isReliedOn || each.isInsideWork ? each.tell(CLOSED) : each.close(true)));
+        // Meanwhile the work may begin further blocks.
+        while (this.running.size > 0 && elapsed() < timeoutMs) {
+            await settled([...this.running.values()], timeoutMs - elapsed());
+        }
 
         this.cell.refuseCalls();
+        for (const { acquired } of this.running.keys()) {
+            this.cell.settings.log(
+                `the client closes, but the work under ${acquired.name} has not ended; its lock stays until the ` +
+                    "lease ends. End the work sooner, or raise the client's timeoutMs",
+            );
+        }
         // If the work has not stopped, its lease runs out.
         [...this.all].filter((each) => !each.work).forEach((each) => each.close(true));
         const releases = [...this.all].map((each) => each.deleted);

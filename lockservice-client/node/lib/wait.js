@@ -4,6 +4,7 @@
 const { pathOf } = require('./cell.js');
 const { backoffMs, pause, stopwatch } = require('./clock.js');
 const { hasCode, unavailable, withoutEffect } = require('./errors.js');
+const { enclosingWork } = require('./work.js');
 
 /** A call looks at its limit this often. A much longer gap shows that the program was stalled. */
 const LOOK_MS = 250;
@@ -39,7 +40,8 @@ function acquire(sessions, name, options, isCandidate) {
     const fields = { mode: shared ? 'shared' : 'exclusive', note, lockDelayMs };
     const elapsed = stopwatch();
     const leftMs = waitMs === Infinity ? undefined : patience(cell, waitMs > 0 ? waitMs : 0);
-    return sessions.untilClosing(options.signal, async (signal) => {
+    const enclosing = isCandidate ? [] : enclosingWork(sessions);
+    const wait = async (/** @type {AbortSignal} */ signal) => {
         /** @type {import('./session.js').Session | undefined} */
         let session;
         for (let failures = 0; ;) {
@@ -47,6 +49,7 @@ function acquire(sessions, name, options, isCandidate) {
                 if (!session || session.ended.aborted) {
                     session?.close(true);
                     session = await sessions.open({ signal, leftMs });
+                    session.isInsideWork = enclosing.length > 0;
                 }
                 const asking = session;
                 asking.wasGranted = false;
@@ -56,7 +59,7 @@ function acquire(sessions, name, options, isCandidate) {
                 session.setQueued(reply.status === 202);
                 if (reply.status !== 202) {
                     await session.rely(signal, cell.answerMs() + (elapsed() < waitMs ? waitMs - elapsed() : 0));
-                    return { session, grant: reply.json };
+                    return { name, session, grant: reply.json };
                 }
                 failures = 0;
                 await session.until(() => asking.wasGranted, waitMs - elapsed(), signal);
@@ -75,7 +78,8 @@ function acquire(sessions, name, options, isCandidate) {
                 await pause(Math.min(backoffMs(++failures), waitMs - elapsed()), [signal]);
             }
         }
-    });
+    };
+    return sessions.untilClosing(options.signal, wait, enclosing);
 }
 
 module.exports = { acquire };

@@ -1,26 +1,38 @@
 'use strict';
 // Locks, and the work that runs under them.
 
+const { AsyncLocalStorage } = require('node:async_hooks');
 const { getEventListeners } = require('node:events');
 const { anyOf, pause, sharedController } = require('./clock.js');
 const { LockServiceError } = require('./errors.js');
 
 /** @import { Lock } from './index.d.ts' */
-/** @typedef {{session: import('./session.js').Session, grant: {name: string, token: number, sequencer: string}}} Acquired */
+/** @typedef {{name: string, session: import('./session.js').Session, grant: {name: string, token: number, sequencer: string}}} Acquired */
+
+/** The work around the running code, also across `await`. @type {AsyncLocalStorage<Work[]>} */
+const around = new AsyncLocalStorage();
+
+/** The work of this client around the caller, unless it has ended. @param {import('./sessions.js').Sessions} sessions */
+const enclosingWork = (sessions) => (around.getStore() ?? []).filter((each) => sessions.running.has(each));
 
 /**
- * @param {Acquired} acquired @param {AbortSignal} signal @param {() => void} [told] is called when the program hears that it is not held
+ * @param {Acquired} acquired @param {Pick<Lock, 'signal' | 'stepSignal'>} signals
+ * @param {() => void} [told] is called when the program hears that it is not held
  * @returns {Lock}
  */
-function lockOf({ session, grant: { token, sequencer } }, signal, told) {
+function lockOf({ session, grant: { token, sequencer } }, { signal, stepSignal }, told) {
     const remainingMs = () => {
         const leftMs = session.remainingMs();
         if (leftMs > 0 && !signal.aborted) return leftMs;
         told?.();
         return 0;
     };
-    return { token, sequencer, signal, isHeld: () => remainingMs() > 0, remainingMs, release: () => session.close() };
+    const isHeld = () => remainingMs() > 0;
+    return { token, sequencer, signal, stepSignal, isHeld, remainingMs, release: () => session.close() };
 }
+
+/** @param {AbortSignal} signal @param {() => unknown} listener */
+const onAbort = (signal, listener) => (signal.aborted ? listener() : signal.addEventListener('abort', listener));
 
 /** Whether an abort reaches somebody. `AbortSignal.any` adds no listener, and only a symbol shows it. @param {AbortSignal} signal */
 const isObserved = (signal) =>
@@ -32,37 +44,66 @@ const isObserved = (signal) =>
 /** The lock stays until the work has stopped, also after the work was told to stop. */
 class Work {
     #sessions;
+    #isLeader;
     /** Whether the work has seen that it must stop. */
-    isTold;
+    #isTold = false;
+    #quit = sharedController();
+    /** Aborts when the work has seen that it must stop, when its step must end, and when it has ended. */
+    quit = this.#quit.signal;
 
     /** @param {import('./sessions.js').Sessions} sessions @param {Acquired} acquired @param {boolean} isLeader stands again after a loss, instead of failing */
     constructor(sessions, acquired, isLeader) {
         this.#sessions = sessions;
-        this.isTold = isLeader;
+        this.#isLeader = isLeader;
         this.acquired = acquired;
+    }
+
+    /** Notes that the work has seen that it must stop. */
+    notice() {
+        this.#isTold = true;
+        this.#quit.abort();
     }
 
     /** @template T @param {(lock: Lock) => T | Promise<T>} work @param {AbortSignal | undefined} given */
     async run(work, given) {
         const { session, grant } = this.acquired;
         // A close that has not seen this work releases the lock.
-        this.#sessions.closing.throwIfAborted();
+        const enclosing = enclosingWork(this.#sessions);
+        if (enclosing.length === 0 || this.#sessions.cell.refusing.aborted) this.#sessions.closing.throwIfAborted();
         session.work = this;
         const { signal: ended, unlink } = anyOf(session.signal, given);
-        const lock = lockOf(this.acquired, this.#watched(ended), () => (this.isTold = true));
+        const signals = { signal: this.#watched(ended), stepSignal: this.#watched(this.#stepSignal(ended)) };
+        const lock = lockOf(this.acquired, signals, () => this.notice());
         // Work may wait only for the signal of its lock, and Node would take that for the end.
         (async () => {
             const ends = [session.ended, this.#sessions.cell.refusing];
             while (!ends.some((each) => each.aborted)) await pause(Infinity, ends);
         })();
-        const running = Promise.resolve(lock).then(work);
-        this.#sessions.running.add(running);
+        const outer = (around.getStore() ?? []).filter((each) => each.#sessions.running.has(each));
+        const running = Promise.resolve().then(() => around.run([...outer, this], work, lock));
+        this.#sessions.running.set(this, running);
         const result = await running.finally(() => {
-            this.#sessions.running.delete(running);
+            this.#sessions.running.delete(this);
             return session.close().then(unlink);
         });
-        if (!session.loss || this.isTold) return result;
+        if (!session.loss || this.#isTold || this.#isLeader) return result;
         throw new LockServiceError('lock-lost', `${grant.name} was lost during the work, because ${session.loss}`);
+    }
+
+    /** Aborts with the session, and when the work has had its time to stop. @param {AbortSignal} told */
+    #stepSignal(told) {
+        const { cell } = this.#sessions;
+        const late = new AbortController();
+        const { signal, unlink } = anyOf(this.acquired.session.ended, cell.refusing, late.signal);
+        onAbort(signal, () => {
+            unlink();
+            this.#quit.abort();
+        });
+        if (this.#isLeader) {
+            // A leader needs the other half of the time for its last write.
+            onAbort(told, () => pause(cell.settings.timeoutMs / 2, [signal], true).then(() => late.abort(told.reason)));
+        }
+        return signal;
     }
 
     /** A signal that aborts with this one, and notes whether the work sees that. @param {AbortSignal} ended */
@@ -72,19 +113,18 @@ class Work {
         const abort = () => {
             const isTold = isObserved(signal);
             controller.abort(ended.reason);
-            this.isTold ||= isTold;
+            if (isTold) this.notice();
             for (const name of ['aborted', 'reason', 'throwIfAborted']) {
                 const get = () => {
-                    this.isTold = true;
+                    this.notice();
                     return Reflect.get(AbortSignal.prototype, name, signal);
                 };
                 Object.defineProperty(signal, name, { get });
             }
         };
-        if (ended.aborted) abort();
-        else ended.addEventListener('abort', abort);
+        onAbort(ended, abort);
         return signal;
     }
 }
 
-module.exports = { Work, lockOf };
+module.exports = { Work, enclosingWork, lockOf };

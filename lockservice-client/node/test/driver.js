@@ -87,6 +87,12 @@ const commands = {
             if (looks) lock.signal.addEventListener('abort', () => existsSync(end) || console.log(`told ${name}`));
             while (!existsSync(end)) await sleep(50);
         }),
+    nest: (name, end) =>
+        client.withLock(name, async ({ token }) => {
+            console.log(`works ${name} ${token}`);
+            while (!existsSync(end)) await sleep(50);
+            await client.withLock(`${name}-inner`, ({ sequencer }) => client.write(`${name}-data`, '', { sequencer }));
+        }),
     hold: (name, part, waitMs) =>
         play(
             part,

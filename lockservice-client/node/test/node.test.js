@@ -28,6 +28,44 @@ for (const way of ['close', 'signal']) {
     });
 }
 
+for (const way of ['close', 'signal']) {
+    test(`after ${way} a leader finishes its step, but a loss aborts that at once`, async () => {
+        const [client, stop] = [new Client({ leaseMs: 600_000, timeoutMs: 3_600_000 }), new AbortController()];
+        const name = `/ls/local/node/step-${way}`;
+        const lead = async (/** @type {import('../lib/index.js').Lock} */ { sequencer, stepSignal }) => {
+            way === 'close' ? client.close() : stop.abort();
+            await client.write(`${name}-file`, 'step', { sequencer, signal: stepSignal });
+            await Promise.all([once(stepSignal, 'abort'), connect().request('DELETE', `/v1/locks${name}?force=true`)]);
+        };
+        await client.elect(name, lead, { signal: stop.signal });
+        assert.equal(String((await connect().read(`${name}-file`)).content), 'step');
+    });
+}
+
+test('a close ends the step and the wait of a leader in time for its last write', async () => {
+    const [client, rival] = [new Client({ leaseMs: 600_000, timeoutMs: 6_000 }), connect()];
+    const name = '/ls/local/node/long-step';
+    await rival.lock(`${name}-taken`);
+    await client.elect(name, async ({ sequencer, stepSignal }) => {
+        client.close();
+        await client.lock(`${name}-free`);
+        await assert.rejects(client.lock(`${name}-taken`), { code: 'closed' });
+        assert.ok(stepSignal.aborted);
+        await client.write(`${name}-file`, 'last', { sequencer });
+    });
+    assert.equal(String((await rival.read(`${name}-file`)).content), 'last');
+    await rival.close();
+});
+
+test('a block that has seen the stop gets no further lock', async () => {
+    const [client, name] = [connect(), '/ls/local/node/seen'];
+    await client.withLock(name, async (lock) => {
+        client.close();
+        assert.equal(lock.isHeld(), false);
+        await assert.rejects(client.lock(`${name}-inner`), { code: 'closed' });
+    });
+});
+
 test('an aborted wait rejects with the reason, and leaves the queue', async () => {
     const [client, waiter, stop] = [connect(), connect(), new AbortController()];
     const name = '/ls/local/node/aborted';
