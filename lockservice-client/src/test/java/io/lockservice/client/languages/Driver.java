@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
  * <pre>
  * lock NAME [WAIT_MS]            the token. Prints "lost" when the lock is lost or released
  * work NAME FILE [looks]         a block that runs until the file exists. Prints "works NAME TOKEN", and with "looks" also "told NAME"
+ * nest NAME FILE                 the same without "looks". Then it takes NAME-inner too, and writes NAME-data
  * hold NAME PART [WAIT_MS]       a block whose work follows the orders of a {@link Part}
  * stand NAME PART [retry]        a candidate with such work
  * cycle NAME COUNT               takes and releases a lock so often

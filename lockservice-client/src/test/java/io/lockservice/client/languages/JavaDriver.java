@@ -91,6 +91,7 @@ final class JavaDriver {
                         file -> OUT.println("seen " + file.map(CellFile::text).orElse("-")));
             case "follow" -> cell.follow(name, all -> all.forEach(each -> OUT.println("follows " + each.id())));
             case "work" -> work(name, Path.of(second), !third.isEmpty());
+            case "nest" -> nest(name, Path.of(second));
             case "hold" -> new JavaPart(cell, name, second).hold(third);
             case "stand" -> new JavaPart(cell, name, second).stand(!third.isEmpty());
             case "cycle" -> cycle(name, Integer.parseInt(second));
@@ -147,6 +148,18 @@ final class JavaDriver {
                     isLooking = false;
                     OUT.println("told " + name);
                 }
+            }
+        }
+    }
+
+    private void nest(String name, Path end) throws InterruptedException {
+        try (Hold hold = cell.lock(name)) {
+            OUT.println("works " + name + " " + hold.token());
+            while (!Files.exists(end)) {
+                Thread.sleep(50);
+            }
+            try (Hold inner = cell.lock(name + "-inner")) {
+                cell.write(name + "-data", "", WriteOption.fencedBy(inner));
             }
         }
     }

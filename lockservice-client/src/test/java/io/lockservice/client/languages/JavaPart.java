@@ -44,7 +44,11 @@ record JavaPart(LockService cell, String name, String id) {
         }
         say("told " + hold.token());
         while (obey(hold)) {
-            Thread.sleep(PAUSE.toMillis());
+            try {
+                Thread.sleep(PAUSE.toMillis());
+            } catch (InterruptedException e) {
+                // This work goes on until its order comes, also when its stop time is over.
+            }
         }
     }
 

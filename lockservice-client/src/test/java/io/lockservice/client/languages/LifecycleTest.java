@@ -527,6 +527,39 @@ class LifecycleTest {
         });
     }
 
+    /** One block waits for its second lock when the close begins, and the other asks only afterwards. */
+    @Test
+    void aBlockThatHasNotSeenTheStopTakesAnotherLockAndEndsNormally() throws Exception {
+        startPrograms(LONG, LONG);
+        each(actor -> {
+            if (!actor.isLibrary()) {
+                return;
+            }
+            String taken = actor.name("early-inner");
+            String rival = cell.rival(taken);
+            Path go = directory.resolve("go-" + actor.driver.language);
+            actor.driver.send("nest", actor.name("early"), directory.toString());
+            actor.driver.send("nest", actor.name("late"), go.toString());
+            actor.driver.await("(works) ", 1);
+            List<String> queue = until("it waits", () -> cell.queue(taken), sessions -> sessions.size() == 2);
+            Part witness = actor.holder("witness");
+
+            actor.driver.send("close");
+            witness.awaitTold();
+            assertHandsOver(witness, "- return");
+            assertEquals("error closed", actor.hold(actor.name("outside"), "").awaitResult());
+            Files.createFile(go);
+            assertEquals("ok", actor.driver.awaitResult("nest", 0));
+            assertEquals(queue, cell.queue(taken));
+            cell.end(rival);
+            assertEquals("ok", actor.driver.awaitResult("nest", 1));
+            assertEquals("ok", actor.driver.awaitResult("close", 0));
+            for (String leaf : List.of("early", "early-inner", "late", "late-inner")) {
+                assertEquals(List.of(), cell.queue(actor.name(leaf)));
+            }
+        });
+    }
+
     @Test
     @Row("The work outlasts the close")
     void theWorkOutlastsTheClose() throws Exception {
@@ -550,6 +583,8 @@ class LifecycleTest {
             orderly.awaitTold();
             assertHandsOver(orderly, "- return");
             actor.driver.awaitResult("close", 0);
+            each(hanging, part -> actor.driver.await(".*(" + part.name() + ").* has not ended", 0));
+            assertEquals(List.of(), actor.driver.program.all("(" + orderly.name() + ").* has not ended"));
             cell.outlast(A_WHILE);
             assertEquals(sessions, sessionsOf(hanging));
             long sent = actor.line.sentBytes();
