@@ -6,7 +6,6 @@ import io.lockservice.LeaderWork;
 import io.lockservice.Leads;
 import io.lockservice.LockService;
 import io.lockservice.WriteOption;
-import java.time.Duration;
 import org.springframework.stereotype.Component;
 
 @Component
@@ -22,9 +21,14 @@ public class Importer implements LeaderWork<RuntimeException> {
     @Override
     public void lead(Hold hold) throws InterruptedException {
         long position = Long.parseLong(cell.read(POSITION).map(CellFile::text).orElse("0"));
-        while (!hold.waitLost(Duration.ofSeconds(1))) {
-            position++;
+        try {
+            while (hold.isHeld()) {
+                System.out.println("imports record " + position);
+                Thread.sleep(500); // Stands for a call that blocks.
+                position++;
+            }
+        } finally {
+            cell.write(POSITION, Long.toString(position), WriteOption.fencedBy(hold));
         }
-        cell.write(POSITION, Long.toString(position), WriteOption.fencedBy(hold));
     }
 }

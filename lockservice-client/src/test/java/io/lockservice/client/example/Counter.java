@@ -5,7 +5,6 @@ import io.lockservice.Hold;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.WriteOption;
-import java.time.Duration;
 
 /** The service of docs/using/java.md. */
 class Counter {
@@ -20,10 +19,15 @@ class Counter {
     static void lead(LockService cell, Hold hold) throws InterruptedException {
         long position = Long.parseLong(cell.read(POSITION).map(CellFile::text).orElse("0"));
         System.out.println("leads from " + position);
-        while (!hold.waitLost(Duration.ofMillis(100))) {
-            position++;
+        try {
+            while (hold.isHeld()) {
+                System.out.println("sends record " + position);
+                Thread.sleep(500); // Stands for a call that blocks.
+                position++;
+            }
+        } finally {
+            cell.write(POSITION, Long.toString(position), WriteOption.fencedBy(hold));
+            System.out.println("saved " + position);
         }
-        cell.write(POSITION, Long.toString(position), WriteOption.fencedBy(hold));
-        System.out.println("saved " + position);
     }
 }
