@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,7 +30,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Replaces three candidates one by one. They run the manual's programs as printed, which count while they lead and save the count at TERM. */
+/**
+ * Replaces programs with TERM while they work: three of the manual's candidates as printed, and servers with a lock for each request.
+ *
+ * <p>A server prints "listens on port PORT", and "pays PATH" at the start of each block. The manual's server ends its requests before it
+ * closes its client. The others close first, so that requests are inside their blocks then. They register as "payments", and each of their
+ * blocks takes a second lock. If its path begins with "/slow", it first waits for the file that the server's argument names.
+ */
 @Tag("long")
 @Needs(LINUX)
 class RollingDeploymentsTest {
@@ -39,6 +46,9 @@ class RollingDeploymentsTest {
     private static final String ELECTION = "/ls/local/app/leader";
     private static final String POSITION = "/ls/local/app/position";
     private static final int CANDIDATES = 3;
+    private static final String STEP = "^sends record (\\d+)";
+    private static final String LISTENS = "listens on port";
+    private static final int SLOW_REQUESTS = 2;
 
     private static OperatedCell cell;
 
@@ -47,8 +57,19 @@ class RollingDeploymentsTest {
 
     private final List<Long> handOversMs = new ArrayList<>();
 
+    /** How many steps the former leaders have done. */
+    private long steps;
+
     @TempDir
     Path directory;
+
+    enum Server {
+        MANUAL,
+        JAVA,
+        PYTHON,
+        GO,
+        NODE
+    }
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
@@ -81,8 +102,69 @@ class RollingDeploymentsTest {
         deploy(language, 20);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void oneDeploymentOfAServer(Server server) throws Exception {
+        deploy(server, 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("clients")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void twentyDeploymentsOfAServer(Server server) throws Exception {
+        deploy(server, 20);
+    }
+
+    private void deploy(Server server, int deployments) throws Exception {
+        Path gate = directory.resolve("gate");
+        List<String> command = new ArrayList<>(install(server));
+        if (server != Server.MANUAL) {
+            command.add(gate.toString());
+        }
+        ProcessBuilder program = Language.program(command, Map.of("LOCKSERVICE_CELL", cell.url()));
+        running.add(new RunningProgram(program));
+        int sent = 0;
+        int served = 0;
+        for (int i = 0; i < deployments; i++) {
+            RunningProgram old = running.get(0);
+            String port = old.await(LISTENS + " (\\d+)");
+            running.add(new RunningProgram(program));
+            try (Customers customers = new Customers(port)) {
+                customers.keepSending("quick");
+                customers.keepSending("quick");
+                old.awaitLine("pays /quick");
+                for (int slow = 0; slow < SLOW_REQUESTS; slow++) {
+                    customers.sendOne("slow");
+                    old.awaitLine("pays /slow");
+                }
+                old.process().toHandle().destroy();
+                until(
+                        "the close begins",
+                        () -> !cell.get("/v1/services/payments")
+                                .findValuesAsText("id")
+                                .contains(port));
+                Files.createFile(gate);
+                until("the old server ends", () -> !old.process().isAlive());
+                Files.delete(gate);
+                old.awaitEndOfOutput();
+                List<String> begun = old.all("^pays (\\S+)").stream().sorted().toList();
+                assertEquals(begun, customers.served(), () -> old.rest().toString());
+                sent += customers.sent();
+                served += begun.size();
+            }
+            running.remove(old);
+            // The new server has at most its registration, so no lock waits for the end of a lease.
+            assertTrue(cell.sessions().size() <= 1, () -> old.rest().toString());
+        }
+        System.out.printf(
+                "server %s: %d deployments, %d requests served, %d refused before their block%n",
+                server, deployments, served, sent - served);
+    }
+
     private void deploy(Language language, int deployments) throws Exception {
-        ProcessBuilder program = Language.program(install(language), Map.of("LOCKSERVICE_CELL", cell.url()));
+        List<String> command = install(language, printed(language, LEADS));
+        ProcessBuilder program = Language.program(command, Map.of("LOCKSERVICE_CELL", cell.url()));
         while (running.size() < CANDIDATES) {
             add(program);
         }
@@ -100,8 +182,12 @@ class RollingDeploymentsTest {
         }
         Collections.sort(handOversMs);
         System.out.printf(
-                "%s: %d hand-overs, from TERM to the next leader: median %d ms, longest %d ms%n",
-                language, handOversMs.size(), handOversMs.get(handOversMs.size() / 2), Collections.max(handOversMs));
+                "%s: %d steps, %d hand-overs, from TERM to the next leader: median %d ms, longest %d ms%n",
+                language,
+                steps,
+                handOversMs.size(),
+                handOversMs.get(handOversMs.size() / 2),
+                Collections.max(handOversMs));
     }
 
     private void add(ProcessBuilder program) throws IOException {
@@ -114,9 +200,12 @@ class RollingDeploymentsTest {
     }
 
     private void remove(RunningProgram old) throws Exception {
-        long writes = writesOfPosition();
+        boolean leads = old.equals(running.get(0));
         String session = cell.queue(ELECTION).get(running.indexOf(old));
         long[] endOfLease = {cell.endOfLease(session).orElseThrow()};
+        if (leads) {
+            old.fromNow().await(STEP);
+        }
         long stopped = System.nanoTime();
         // Process.destroy would also close the program's output.
         old.process().toHandle().destroy();
@@ -126,36 +215,44 @@ class RollingDeploymentsTest {
             return end.isEmpty();
         });
         assertTrue(System.nanoTime() - endOfLease[0] < 0, () -> "the session has expired: " + old.rest());
-        if (old.equals(running.get(0))) {
+        if (leads) {
             String saved = old.await("^saved (\\d+)");
             RunningProgram.Line next = running.get(1).awaitLine(LEADS);
             assertEquals(LEADS + " " + saved, next.text());
-            // The count alone does not show the write of a leader that had no time to count.
-            assertTrue(writesOfPosition() > writes);
+            // A step that was cut short has begun, but is not in the saved position.
+            List<Long> begun = old.all(STEP).stream().map(Long::valueOf).toList();
+            assertEquals(LongStream.range(steps, Long.parseLong(saved)).boxed().toList(), begun);
+            steps += begun.size();
             handOversMs.add(Duration.ofNanos(next.atNanos() - stopped).toMillis());
         }
         until("the old program ends", () -> !old.process().isAlive());
         running.remove(old);
     }
 
-    private static long writesOfPosition() throws IOException {
-        return cell.get("/v1/nodes" + POSITION).path("contentGeneration").asLong();
-    }
-
-    private static String printed(Language language) throws IOException {
+    private static String printed(Language language, String words) throws IOException {
         Path page = Path.of("../docs/using/" + language.sources().getFileName() + ".md");
         return Pattern.compile("(?ms)^```\\w*\n(.*?)^```$")
                 .matcher(Files.readString(page))
                 .results()
                 .map(block -> block.group(1))
-                .filter(code -> code.contains(LEADS) && code.contains("asyncio") == (language == Language.ASYNCIO))
+                .filter(code -> code.contains(words) && code.contains("asyncio") == (language == Language.ASYNCIO))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError(page + " has no program that prints '" + LEADS + "'"));
+                .orElseThrow(() -> new AssertionError(page + " has no program that prints '" + words + "'"));
     }
 
-    /** Saves and builds the printed program, and returns its command. */
-    private List<String> install(Language language) throws Exception {
-        String code = printed(language);
+    private List<String> install(Server server) throws Exception {
+        Path sources = Path.of("src/test/servers");
+        return switch (server) {
+            case MANUAL -> install(Language.JAVA, printed(Language.JAVA, LISTENS));
+            case JAVA -> Programs.java(JavaServer.class, System.getProperty("java.class.path"), Language.QUICK_JVM);
+            case PYTHON -> install(Language.PYTHON, Files.readString(sources.resolve("server.py")));
+            case GO -> install(Language.GO, Files.readString(sources.resolve("server.go")));
+            case NODE -> install(Language.NODE, Files.readString(sources.resolve("server.mjs")));
+        };
+    }
+
+    /** Saves and builds a program, and returns its command. */
+    private List<String> install(Language language, String code) throws Exception {
         Map<String, String> client = Map.of("CLIENT", language.sources().toString());
         return switch (language) {
             case PYTHON, ASYNCIO ->
@@ -176,17 +273,13 @@ class RollingDeploymentsTest {
                 yield List.of("env", "node", save("main.mjs", code));
             }
             case JAVA -> {
+                String name = code.replaceFirst("(?s).*?\nclass (\\w+).*", "$1");
                 String classPath = directory + File.pathSeparator + System.getProperty("java.class.path");
                 Programs.Result built = Programs.run(
-                        List.of(Programs.ofJdk("javac"), "-proc:none", "-cp", classPath, save("Counter.java", code)));
+                        List.of(Programs.ofJdk("javac"), "-proc:none", "-cp", classPath, save(name + ".java", code)));
                 assertEquals(0, built.status(), built.output());
                 yield List.of(
-                        Programs.ofJdk("java"),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        classPath,
-                        "Counter");
+                        Programs.ofJdk("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, name);
             }
             case LOCKCTL -> {
                 String lockctl =
