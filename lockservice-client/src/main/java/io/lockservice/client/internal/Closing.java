@@ -6,6 +6,7 @@ import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.time.WatchedLoop;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -14,6 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class Closing {
     private static final System.Logger LOG = PlainLog.of(Closing.class);
     private static final long EXIT_CHECK_MS = 50;
+    /** Each look takes the stack of a thread, and a close may wait for hundreds. */
+    private static final long WORK_EXIT_CHECK_MS = 500;
+
     private static final long KEEPER_IDLE_MS = 20;
 
     /** The time for the releases after the work. */
@@ -80,6 +85,26 @@ public final class Closing {
             workEndNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(stopMs + RELEASE_MS);
         }
         return loop.within(stopMs, work);
+    }
+
+    /**
+     * Completes with {@code work}, or when that calls {@link System#exit} within {@code stopMs}. That call waits for the shutdown hooks, which
+     * may wait for this close. On the loop.
+     */
+    public Future<Void> orExit(Future<Void> work, BooleanSupplier isExiting, long stopMs) {
+        Promise<Void> over = Promise.promise();
+        work.onComplete(ended -> over.tryComplete());
+        lookForExit(over, isExiting, stopMs);
+        return over.future();
+    }
+
+    private void lookForExit(Promise<Void> over, BooleanSupplier isExiting, long leftMs) {
+        if (over.future().isComplete() || isExiting.getAsBoolean()) {
+            over.tryComplete();
+        } else if (leftMs > 0) {
+            loop.within(WORK_EXIT_CHECK_MS, over.future())
+                    .onSuccess(waited -> lookForExit(over, isExiting, leftMs - WORK_EXIT_CHECK_MS));
+        }
     }
 
     /** How long the work that was told to stop may still take, with its releases. */

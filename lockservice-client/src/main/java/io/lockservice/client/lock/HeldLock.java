@@ -263,10 +263,16 @@ public final class HeldLock implements AutoCloseable {
      */
     public boolean isSafeForWork() {
         return isCertainlyHeld()
-                || (isRevoked
-                        && !isReleaseOrLossProcessed
-                        && session.state() == Session.State.SAFE
-                        && !countsLossAsNoticed());
+                || (isOnlyRevoked() && session.state() == Session.State.SAFE && !countsLossAsNoticed());
+    }
+
+    /**
+     * Whether {@link #revoke} has ended this lock, and the client still keeps it for the work. The program learns nothing from this call.
+     *
+     * @hidden
+     */
+    public boolean isOnlyRevoked() {
+        return isRevoked && !isReleaseOrLossProcessed && session.state() != Session.State.EXPIRED;
     }
 
     /**

@@ -72,7 +72,7 @@ final class Candidacy implements Resource, Campaign.Work {
         }
         leading.stopLeading();
         // A shutdown hook that closes the client must not wait for the work that has started the hook.
-        return leading.isLeaderExiting() ? leading.end() : done.future().otherwiseEmpty();
+        return leading.releaseAtExit(done.future());
     }
 
     @Override

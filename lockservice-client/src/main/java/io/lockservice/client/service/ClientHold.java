@@ -110,10 +110,11 @@ final class ClientHold implements Hold, Resource {
     Future<Void> serviceCloses(@Nullable Thread closer) {
         long stopMs = Math.max(kind.stopMs(), calls.client.retries().operationTimeoutMs());
         stop("its client was closed", stopMs, stopMs / 2);
-        if (isLeaderExiting() || (taker != null && Closing.waitsForClose(taker, closer))) {
-            work = Future.succeededFuture();
-        } else if (leader != null) {
-            work = leader.ended();
+        Thread thread = taker;
+        if (leader != null) {
+            work = calls.client.closing().orExit(leader.ended(), leader::isExiting, Math.max(stopMs, stopLeftMs()));
+        } else if (thread != null) {
+            work = calls.client.closing().orExit(work, () -> Closing.waitsForClose(thread, closer), stopMs);
         }
         if (!gone.future().isComplete()) {
             session.keepLocksUntil(work);
@@ -317,9 +318,13 @@ final class ClientHold implements Hold, Resource {
         return end.failure() != null;
     }
 
-    /** Whether the leader's work has called {@link System#exit}, and so never ends. */
-    boolean isLeaderExiting() {
-        return leader != null && leader.isExiting();
+    /** Completes with {@code ended}. But a leader that calls {@link System#exit} while it stops never ends, so this then releases. */
+    Future<Void> releaseAtExit(Future<Void> ended) {
+        LeaderThread thread = Objects.requireNonNull(leader);
+        return calls.client
+                .closing()
+                .orExit(ended, thread::isExiting, stopLeftMs())
+                .compose(over -> ended.isComplete() ? Future.succeededFuture() : end());
     }
 
     /** Asks the cell, but does not wait out an outage. If the cell has released the lock, the lock is lost afterwards. */

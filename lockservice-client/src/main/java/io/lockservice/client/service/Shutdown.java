@@ -76,7 +76,7 @@ final class Shutdown {
         LOG.log(
                 System.Logger.Level.WARNING,
                 "the client closes, but the work under " + String.join(", ", inUse)
-                        + " has not ended. Close each hold in time, or raise the client's timeout or the stopTimeout");
+                        + " has not ended. Close each hold in time, or raise the client's timeout or a leader's stopTimeout");
         List<Future<Void>> releases = holds.stream()
                 .filter(hold -> !hold.isInUse())
                 .map(ClientHold::release)

@@ -6,10 +6,11 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.internal.Closing;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.observe.UserCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,6 +54,11 @@ final class ThreadHolds {
             return !isLossKnown && lock.isSafeForWork();
         }
 
+        /** Whether the thread still has to unlock. A close waits for that. */
+        boolean isOwned() {
+            return lock.isOnlyRevoked() || !lock.isOver();
+        }
+
         Hold(Claim claim, HeldLock lock) {
             this.claim = claim;
             this.lock = lock;
@@ -90,23 +96,24 @@ final class ThreadHolds {
      * Until they have, their sessions release nothing. On the loop.
      */
     Future<Void> stop(Predicate<Hold> which, @Nullable Thread closer) {
-        List<Hold> awaited = new ArrayList<>();
+        long stopMs = client.retries().operationTimeoutMs();
+        Map<Hold, Future<Void>> awaited = new LinkedHashMap<>();
         for (Hold hold : List.copyOf(running)) {
             if (which.test(hold) && hold.thread.isAlive() && !Closing.waitsForClose(hold.thread, closer)) {
-                hold.lock.session().keepLocksUntil(hold.unlocked.future());
-                awaited.add(hold);
+                Future<Void> work =
+                        client.closing().orExit(hold.unlocked.future(), () -> UserCode.isExiting(hold.thread), stopMs);
+                hold.lock.session().keepLocksUntil(work);
+                awaited.put(hold, work);
                 hold.lock.revoke();
             }
         }
-        Future<?> work =
-                Future.join(awaited.stream().map(hold -> hold.unlocked.future()).toList());
         return client.closing()
-                .allowWork(client.retries().operationTimeoutMs(), work)
+                .allowWork(stopMs, Future.join(List.copyOf(awaited.values())))
                 .andThen(waited -> awaited.forEach(ThreadHolds::warnIfLocked));
     }
 
-    private static void warnIfLocked(Hold hold) {
-        if (!hold.unlocked.future().isComplete()) {
+    private static void warnIfLocked(Hold hold, Future<Void> work) {
+        if (!work.isComplete()) {
             PlainLog.of(ThreadLock.class)
                     .log(
                             System.Logger.Level.WARNING,
@@ -132,7 +139,7 @@ final class ThreadHolds {
      * would never end.
      */
     boolean has(String name) {
-        return ofThread.get().values().stream().anyMatch(hold -> !hold.lock.isOver() && isSame(name, hold.lock));
+        return ofThread.get().values().stream().anyMatch(hold -> hold.isOwned() && isSame(name, hold.lock));
     }
 
     private static boolean isSame(String name, HeldLock lock) {

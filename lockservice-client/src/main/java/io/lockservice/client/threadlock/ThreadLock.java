@@ -86,8 +86,8 @@ public final class ThreadLock implements Lock {
     /**
      * Whether the calling thread has acquired this lock, and has neither unlocked nor lost it. Does not contact the cell.
      *
-     * <p>The result stays true while the session is in jeopardy (its lease has run out, but it may yet recover), because the thread still
-     * has to unlock. To find out whether the lock is certainly held, use {@link #token()}.
+     * <p>The result stays true while the session is in jeopardy (its lease has run out, but it may yet recover) and while a close waits,
+     * because the thread still has to unlock. To find out whether the work should go on, use {@link #token()}.
      *
      * <p>If the lock is lost, the result is false. A thread that has seen this result need not unlock, and can acquire the lock again.
      */
@@ -96,7 +96,7 @@ public final class ThreadLock implements Lock {
         if (hold == null) {
             return false;
         }
-        hold.isLossKnown = hold.lock.isOver();
+        hold.isLossKnown = !hold.isOwned();
         return !hold.isLossKnown;
     }
 
@@ -179,7 +179,7 @@ public final class ThreadLock implements Lock {
     @Override
     public void unlock() {
         Hold hold = requireOwnHold();
-        if (hold.count > 1 && (!hold.lock.isOver() || hold.worksOn())) {
+        if (hold.count > 1 && hold.isOwned()) {
             hold.count--;
             return;
         }
@@ -274,7 +274,7 @@ public final class ThreadLock implements Lock {
             hold.count++;
             return true;
         }
-        if (hold.lock.isOver()) {
+        if (!hold.isOwned()) {
             endHold(hold);
         }
         return false;

@@ -65,9 +65,15 @@ class ClosingTest extends ServiceFixture {
         client.call(LockApi.getLock(name)).await();
         if (looks) {
             assertTrue(held.lock().token().isEmpty());
+            // A refused re-entry must not release the lock under the outer block.
+            assertThrows(LostLockException.class, held.lock()::lock);
+            assertThrows(LockBusyException.class, () -> other.tryLock(name, Duration.ZERO));
+            assertTrue(held.lock().isHeldByCurrentThread());
             assertThrows(LostLockException.class, held::close);
         } else {
             held.lock().hold().close();
+            // Many programs unlock only if this is true.
+            assertTrue(held.lock().isHeldByCurrentThread());
             held.close();
         }
         other.lock(name).close();

@@ -35,6 +35,8 @@ class ExitTest extends CellTest {
         // One after the other: each takes the lock that the last one had.
         assertExits("elected", process -> {});
         assertExits("revoked", Process::destroy);
+        assertExits("work", Process::destroy);
+        assertExits("block", Process::destroy);
         assertExits("verticle", process -> releaseByForce());
         assertExits("onLost", process -> releaseByForce());
     }

@@ -1,5 +1,6 @@
 package io.lockservice.client.survival;
 
+import io.lockservice.Hold;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.election.Candidate;
@@ -8,6 +9,7 @@ import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.election.Leadership;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.service.LockServices;
 import io.lockservice.client.vertx.ElectedVerticle;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.DeploymentOptions;
@@ -47,6 +49,21 @@ final class ExitingProgram {
                             lock.onLost(reason -> System.exit(1));
                             System.out.println("ready");
                         });
+            case "work" ->
+                LockServices.over(client, SESSION).elect(ExitTest.NAME, hold -> {
+                    System.out.println("ready");
+                    try {
+                        hold.waitLost();
+                    } finally {
+                        System.exit(1);
+                    }
+                });
+            case "block" -> {
+                Hold hold = LockServices.over(client, SESSION).lock(ExitTest.NAME);
+                System.out.println("ready");
+                hold.waitLost();
+                System.exit(1);
+            }
             default -> throw new IllegalArgumentException(arguments[0]);
         }
         new CountDownLatch(1).await();
