@@ -62,14 +62,16 @@ class DeploymentsTest {
             SpringApplication.run(Shop.class, arguments);
         }
 
+        /** Has a body, because Spring's graceful shutdown waits only for the handler, and Tomcat sends an empty reply after that. */
         @PostMapping("/{order}")
-        void pay(@PathVariable("order") String order) throws InterruptedException {
+        String pay(@PathVariable("order") String order) throws InterruptedException {
             try (Hold hold = cell.lock("/ls/local/orders/" + order)) {
                 System.out.println("pays " + order + " with token " + hold.token());
                 try (Hold ledger = cell.lock(LEDGER)) {
                     cell.write("/ls/local/orders/paid", order, WriteOption.fencedBy(ledger));
                 }
             }
+            return "paid";
         }
     }
 
@@ -135,7 +137,8 @@ class DeploymentsTest {
             program.await("Commencing graceful shutdown");
         }
         for (var reply : replies) {
-            assertEquals(200, result(reply).statusCode(), () -> program.rest().toString());
+            int status = result(reply.thenApply(HttpResponse::statusCode).exceptionally(noReply -> 0));
+            assertEquals(200, status, () -> program.rest().toString());
         }
         until("the old instance ends", () -> !program.process().isAlive());
         program.awaitEndOfOutput();

@@ -212,8 +212,9 @@ class LeaderBeansTest {
 
     @Test
     void aBeanStaysACandidateAfterARefusalAndAMetricSaysSo() throws Exception {
-        // The cell refuses a lock below a file.
-        observer.write(instances.directory + "/locks", "in the way");
+        String acls = "/v1/acls" + instances.leadership;
+        observer.write(instances.leadership, "");
+        observer.request("PUT", acls, "{\"read\":null,\"write\":\"nobody\",\"change\":null}");
         var context = instances.start("a", leader(noting("a")), LONG_LEASE);
         MeterRegistry meters = new SimpleMeterRegistry();
         ClientMetrics.of(context.getBean(LockServiceClient.class)).bindTo(meters);
@@ -221,7 +222,7 @@ class LeaderBeansTest {
                 meters.get("lockservice.client.candidates.refusals").functionCounter();
         until("the cell has refused it", () -> refusals.count() > 0);
         assertEquals(1, meters.get("lockservice.client.candidates").gauge().value());
-        observer.delete(instances.directory + "/locks");
+        observer.request("PUT", acls, "{\"read\":null,\"write\":null,\"change\":null}");
         instances.expect("a works");
         assertEquals(
                 1, meters.get("lockservice.client.candidates.leading").gauge().value());
