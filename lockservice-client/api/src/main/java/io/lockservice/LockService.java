@@ -197,7 +197,7 @@ public interface LockService extends AutoCloseable {
     /**
      * Calls {@code listener} with the file's current content, and again after each change. The value is empty while the file is missing.
      *
-     * <p>This method returns when the first call of the listener has ended. Calls come one at a time and in order. They may skip versions,
+     * <p>This method returns when the first call of the listener has ended, but see {@link Builder#startInBackground}. Calls come one at a time and in order. They may skip versions,
      * but always reach the newest. The watch survives outages. If the listener throws, the exception is logged and the watch continues.
      *
      * @throws CellException {@code not-a-file} if the name is that of a directory
@@ -400,6 +400,15 @@ public interface LockService extends AutoCloseable {
          */
         public Builder discoverReplicas(boolean discovers) {
             return set(Setting.DISCOVER_REPLICAS, discovers);
+        }
+
+        /**
+         * Whether the program can start during an outage; default false. If true, {@code register}, {@code follow} and the watches do not fail
+         * after a temporary error. They return, and the client keeps trying in the background. So a listener may get its first call later:
+         * {@link Subscription#started} and {@link Registration#started} tell when. A refusal fails the call, or is logged if it comes later.
+         */
+        public Builder startInBackground(boolean inBackground) {
+            return set(Setting.START_IN_BACKGROUND, inBackground);
         }
 
         /**

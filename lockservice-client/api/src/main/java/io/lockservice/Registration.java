@@ -4,6 +4,11 @@ import java.util.concurrent.CompletableFuture;
 
 /** An instance that the client keeps registered. Thread-safe. */
 public interface Registration extends AutoCloseable {
+    /** Completes when the cell has registered the instance for the first time. See {@link Subscription#started}. */
+    default CompletableFuture<Void> started() {
+        return CompletableFuture.completedFuture(null);
+    }
+
     /**
      * Reports that the instance should get traffic. That overrides neither its check nor an operator's drain. Does not block.
      *

@@ -18,6 +18,8 @@ public enum Setting {
     BEARER_TOKEN_FILE("lockservice.bearer-token-file", "LOCKSERVICE_BEARER_TOKEN_FILE"),
     /** Whether the client learns the other replicas from the cell, and calls the leader directly. */
     DISCOVER_REPLICAS("lockservice.client.follow-leader", ""),
+    /** Whether registrations and watches go on in the background after a temporary error at their start. */
+    START_IN_BACKGROUND("lockservice.start-in-background", ""),
     /** The client name that others see beside this program's locks. */
     NAME("", ""),
     /** How long the cell keeps the locks and registrations of a program that has stopped renewing them. */

@@ -45,13 +45,10 @@ final class BlockingService implements LockService {
     /** Null until the close begins. Confined to the loop. */
     private @Nullable Future<Void> closed;
 
-    BlockingService(LockServiceClient client, SessionOptions options, boolean ownsClient) {
-        this(client, options, ownsClient, "");
-    }
-
-    BlockingService(LockServiceClient client, SessionOptions options, boolean ownsClient, String baseDirectory) {
+    BlockingService(Calls calls, SessionOptions options, boolean ownsClient) {
+        LockServiceClient client = calls.client;
         client.checkOpen();
-        this.calls = new Calls(client, baseDirectory);
+        this.calls = calls;
         this.sessions = new SessionKeeper(client, options);
         this.locks = new Locks(calls, sessions);
         this.threads = new HoldsOfThreads(locks);

@@ -26,6 +26,7 @@ final class Calls {
     final LockServiceClient client;
     final Loop loop;
     final CallObservers observers = new CallObservers();
+    final boolean mayStartInBackground;
     private final String base;
 
     /** Frameworks find the application's classes through this loader. */
@@ -33,6 +34,7 @@ final class Calls {
 
     // Confined to the loop.
     final Set<ClientHold> holds = new LinkedHashSet<>();
+    final Set<Start<?>> startsInBackground = new LinkedHashSet<>();
     private final Set<Resource> open = new LinkedHashSet<>();
     private final Set<Resource> elected = new LinkedHashSet<>();
 
@@ -50,7 +52,8 @@ final class Calls {
 
     private volatile boolean isClosing;
 
-    Calls(LockServiceClient client, String baseDirectory) {
+    Calls(LockServiceClient client, String baseDirectory, boolean mayStartInBackground) {
+        this.mayStartInBackground = mayStartInBackground;
         this.base = baseDirectory.isEmpty() ? "" : baseDirectory.replaceFirst("/$", "") + "/";
         if (!base.isEmpty()) {
             Checked.nodeName("the base directory", base + "name");
@@ -131,6 +134,11 @@ final class Calls {
     /** The same for what a closing service refuses. */
     <T> CompletableFuture<T> futureResource(String method, String name, Supplier<Pending<T>> call) {
         return future(call, false, observers.started(method, name));
+    }
+
+    /** The same for a wait that sends nothing, so observers do not count it. */
+    <T> CompletableFuture<T> unobservedFuture(Supplier<Pending<T>> wait) {
+        return future(wait, false, failure -> {});
     }
 
     private <T> CompletableFuture<T> future(

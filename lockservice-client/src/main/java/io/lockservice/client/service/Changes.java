@@ -1,21 +1,26 @@
 package io.lockservice.client.service;
 
 import io.lockservice.Listener;
+import io.lockservice.LockService;
 import io.lockservice.Subscription;
 import io.lockservice.client.Pending;
+import io.lockservice.client.internal.Retries;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.UserCode;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the newest state to a listener, one call at a time and off the loop. Nothing queues up behind a slow listener. */
 final class Changes<T> implements Subscription, Resource {
+    private static final System.Logger LOG = PlainLog.of(LockService.class);
+
     private final Calls calls;
     private final String what;
     private final Listener<T> listener;
     private final Supplier<Future<Void>> stopSource;
-    private final Promise<Subscription> firstCall = Promise.promise();
+    private final Start<Subscription> start;
     private volatile boolean isClosed;
 
     // Confined to the loop.
@@ -26,18 +31,44 @@ final class Changes<T> implements Subscription, Resource {
     Changes(Calls calls, String what, Listener<T> listener, Supplier<Future<Void>> stopSource) {
         this.calls = calls;
         this.what = what;
+        this.start = new Start<>(calls, what);
         this.listener = listener;
         this.stopSource = stopSource;
     }
 
-    /** Completes after the first call of the listener. Fails, and ends this object, if the source does not start. */
-    Pending<Subscription> begin(Future<?> sourceStarted) {
+    /** Completes after the first call of the listener, unless the {@link Start} goes on in the background. A failure ends this object. */
+    Pending<Subscription> begin(Supplier<Future<?>> startSource) {
+        // This throws if the name is invalid.
+        Future<?> first = startSource.get();
         calls.keepForCaller(this);
-        sourceStarted.onFailure(failure -> {
-            firstCall.tryFail(failure);
-            end();
+        repeatUnlessStarted(first, startSource, 1);
+        return start.call(this, this::end);
+    }
+
+    private void repeatUnlessStarted(Future<?> attempt, Supplier<Future<?>> startSource, int number) {
+        attempt.onFailure(failure -> {
+            if (start.isOver()) {
+                return;
+            }
+            if (!start.outlasts(this, failure)) {
+                end();
+                return;
+            }
+            Retries retries = calls.client.retries();
+            if (number > 1 || !retries.isTemporary(failure)) {
+                retries.report(LOG, what + " has not started yet", failure, number);
+            }
+            calls.loop.after(retries.pauseMs(number), () -> {
+                if (!start.isOver()) {
+                    repeatUnlessStarted(startSource.get(), startSource, number + 1);
+                }
+            });
         });
-        return new Pending<>(firstCall.future(), this::end);
+    }
+
+    @Override
+    public CompletableFuture<Void> started() {
+        return start.started();
     }
 
     void offer(T state) {
@@ -61,7 +92,7 @@ final class Changes<T> implements Subscription, Resource {
 
     private void called() {
         isCalling = false;
-        firstCall.tryComplete(this);
+        start.succeeded(this);
         if (newest != null) {
             offer(newest);
         }
@@ -77,7 +108,7 @@ final class Changes<T> implements Subscription, Resource {
     public Future<Void> end() {
         isClosed = true;
         calls.forget(this);
-        firstCall.tryFail(Failures.closed());
+        start.closed();
         return stopSource.get();
     }
 }

@@ -39,6 +39,7 @@ public final class ClientProvider implements Provider {
             List.of(Setting.CERTIFICATE, Setting.KEY),
             List.of(Setting.BEARER_TOKEN, Setting.BEARER_TOKEN_FILE),
             List.of(Setting.DISCOVER_REPLICAS),
+            List.of(Setting.START_IN_BACKGROUND),
             List.of(Setting.BASE_DIRECTORY));
 
     /** Called by Java's {@code ServiceLoader}. */
@@ -63,8 +64,12 @@ public final class ClientProvider implements Provider {
                 .orElse(named);
         LockServiceClient client = connectElsewhere(() -> options(given, value));
         try {
-            return new BlockingService(
-                    client, sessions, true, value.apply(Setting.BASE_DIRECTORY).orElse(""));
+            Calls calls = new Calls(
+                    client,
+                    value.apply(Setting.BASE_DIRECTORY).orElse(""),
+                    Boolean.parseBoolean(
+                            value.apply(Setting.START_IN_BACKGROUND).orElse("")));
+            return new BlockingService(calls, sessions, true);
         } catch (IllegalArgumentException unusable) {
             client.close();
             throw unusable;

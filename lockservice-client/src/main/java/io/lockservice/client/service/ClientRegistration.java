@@ -10,20 +10,20 @@ import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.RegistrationListener;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.concurrent.CompletableFuture;
 
-/** The only registration of a registry. Unlike the registry, it gives up if its first attempt is refused, or is not answered in time. */
+/** The only registration of a registry. Unlike the registry, it gives up if its {@link Start} fails. */
 final class ClientRegistration implements io.lockservice.Registration, Resource {
     private final Calls calls;
     private final NameRegistry registry;
     private final Registration registration;
-    private final Promise<io.lockservice.Registration> first = Promise.promise();
+    private final Start<io.lockservice.Registration> start;
 
     ClientRegistration(Calls calls, NameRegistry registry, Registration registration) {
         this.registration = registration;
         this.calls = calls;
         this.registry = registry;
+        this.start = new Start<>(calls, "the registration of " + registration.service() + "/" + registration.id());
     }
 
     Pending<io.lockservice.Registration> begin() {
@@ -31,23 +31,30 @@ final class ClientRegistration implements io.lockservice.Registration, Resource 
         registration.addListener(new RegistrationListener() {
             @Override
             public void registered(Registration done) {
-                first.tryComplete(ClientRegistration.this);
+                start.succeeded(ClientRegistration.this);
             }
 
             @Override
             public void refused(Registration refused, LockServiceException reason) {
-                giveUp(reason);
+                failed(reason);
             }
         });
-        Loop.Timer deadline = calls.loop.after(timeoutMs(), () -> giveUp(late("register")));
-        return new Pending<>(first.future().onComplete(ignored -> deadline.cancel()), this::end);
+        Loop.Timer deadline = calls.loop.after(timeoutMs(), () -> failed(late("register")));
+        Pending<io.lockservice.Registration> call = start.call(this, this::end);
+        call.future().onComplete(ignored -> deadline.cancel());
+        return call;
     }
 
-    private void giveUp(Throwable why) {
-        if (first.tryFail(why)) {
+    private void failed(Throwable why) {
+        if (!start.outlasts(this, why)) {
             // Not within the registration's own step.
             calls.loop.after(0, this::end);
         }
+    }
+
+    @Override
+    public CompletableFuture<Void> started() {
+        return start.started();
     }
 
     @Override
@@ -81,7 +88,7 @@ final class ClientRegistration implements io.lockservice.Registration, Resource 
     }
 
     private long timeoutMs() {
-        return calls.client.retries().operationTimeoutMs();
+        return calls.client.retries().callTimeoutMs();
     }
 
     private NoLeaderException late(String action) {
@@ -100,7 +107,7 @@ final class ClientRegistration implements io.lockservice.Registration, Resource 
     @Override
     public Future<Void> end() {
         calls.forget(this);
-        first.tryFail(Failures.closed());
+        start.closed();
         return registry.shutdown();
     }
 }

@@ -122,7 +122,7 @@ record Files(Calls calls, SessionKeeper sessions) {
             }
         });
         // The read refuses a directory, whose whole tree the copy would load.
-        return changes.begin(read(name).future().compose(found -> copy.start()));
+        return changes.begin(() -> read(name).future().compose(found -> copy.start()));
     }
 
     /** A directory of locks does not count. Its nodes are all ephemeral, and have no owner. */
@@ -153,6 +153,10 @@ record Files(Calls calls, SessionKeeper sessions) {
             changes.offer(Collections.unmodifiableSortedMap(new TreeMap<>(files)));
         });
         // The listing refuses a file.
+        return changes.begin(() -> isDirectory(directory).future().compose(found -> copy.start()));
+    }
+
+    private Pending<Boolean> isDirectory(String directory) {
         Pending<Boolean> exists = Failures.advising(
                 client().call(NodeApi.listChildren(directory)
                         .limit(1)
@@ -160,7 +164,7 @@ record Files(Calls calls, SessionKeeper sessions) {
                         .map(page -> true)),
                 ProblemCode.NOT_A_DIRECTORY,
                 "use watch for a file");
-        return changes.begin(orIfMissing(exists, false).future().compose(found -> copy.start()));
+        return orIfMissing(exists, false);
     }
 
     private static boolean isFile(Contents node) {

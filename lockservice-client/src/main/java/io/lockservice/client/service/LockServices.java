@@ -16,11 +16,17 @@ public final class LockServices {
      *     lease, the grace period and the metadata of these options
      */
     public static LockService over(LockServiceClient client, SessionOptions sessions) {
-        return new BlockingService(client, sessions, false);
+        return over(client, sessions, "");
     }
 
     /** Same as {@link #over(LockServiceClient, SessionOptions)}, with a {@linkplain LockService.Builder#baseDirectory base directory}. */
     public static LockService over(LockServiceClient client, SessionOptions sessions, String baseDirectory) {
-        return new BlockingService(client, sessions, false, baseDirectory);
+        return over(client, sessions, baseDirectory, false);
+    }
+
+    /** The same, with the option {@link LockService.Builder#startInBackground}. */
+    public static LockService over(
+            LockServiceClient client, SessionOptions sessions, String baseDirectory, boolean startsInBackground) {
+        return new BlockingService(new Calls(client, baseDirectory, startsInBackground), sessions, false);
     }
 }

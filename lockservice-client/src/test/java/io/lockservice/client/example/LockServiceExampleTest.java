@@ -166,14 +166,18 @@ class LockServiceExampleTest {
 
     @Test
     void services() throws Exception {
+        LockService service =
+                LockService.builder().urls(urls).startInBackground(true).connect();
         Registration web =
-                cell.register("web", Endpoint.of("web-1", "10.0.0.7", 8080).withTags("blue"));
-        for (Endpoint each : cell.resolve("web", "blue")) {
+                service.register("web", Endpoint.of("web-1", "10.0.0.7", 8080).withTags("blue"));
+        Subscription following = service.follow("web", all -> System.out.println(all.size() + " instances"));
+        web.started().join();
+        for (Endpoint each : service.resolve("web", "blue")) {
             System.out.println(each.id() + " is at " + each.hostAndPort());
         }
-        Subscription following = cell.follow("web", all -> System.out.println(all.size() + " instances"));
         following.close();
         web.close();
+        service.close();
         printed.await("web-1 is at 10.0.0.7:8080");
         printed.await("1 instances");
     }

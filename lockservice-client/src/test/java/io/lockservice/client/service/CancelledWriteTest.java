@@ -20,7 +20,7 @@ class CancelledWriteTest {
     private final ClientFixture fixture = new ClientFixture();
     private final LockServiceClient client = fixture.client();
     private final SessionKeeper sessions = new SessionKeeper(client, SessionOptions.named("writer"));
-    private final Files files = new Files(new Calls(client, ""), sessions);
+    private final Files files = new Files(new Calls(client, "", false), sessions);
 
     @ParameterizedTest
     @CsvSource({"false, false", "true, false", "true, true"})

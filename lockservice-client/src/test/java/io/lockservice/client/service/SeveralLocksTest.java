@@ -24,7 +24,7 @@ class SeveralLocksTest {
     private Locks locksWithLease(long leaseMs) {
         LockServiceClient client = fixture.client();
         SessionOptions options = SessionOptions.named("worker").withLeaseMs(leaseMs);
-        return new Locks(new Calls(client, ""), new SessionKeeper(client, options));
+        return new Locks(new Calls(client, "", false), new SessionKeeper(client, options));
     }
 
     private static Pending<ClientHold> request(Locks locks, String... names) {

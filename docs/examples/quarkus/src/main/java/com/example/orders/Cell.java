@@ -22,7 +22,7 @@ public class Cell {
     @Produces
     @Singleton
     LockService connect() {
-        return LockService.connect();
+        return LockService.builder().startInBackground(true).connect();
     }
 
     void close(@Disposes LockService cell) {

@@ -132,7 +132,8 @@ class LockServiceAutoConfiguration {
             return LockServices.over(
                     client,
                     options,
-                    Objects.toString(properties.baseDirectory(), "").strip());
+                    Objects.toString(properties.baseDirectory(), "").strip(),
+                    properties.startInBackground());
         } catch (IllegalArgumentException unusable) {
             throw new InvalidConfigurationPropertyValueException(
                     Setting.BASE_DIRECTORY.property(), properties.baseDirectory(), unusable.getMessage());

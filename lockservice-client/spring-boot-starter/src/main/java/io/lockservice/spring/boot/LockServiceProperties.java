@@ -22,6 +22,8 @@ import org.springframework.core.env.Environment;
  *     LOCKSERVICE_CELL, or else the ports 7301 to 7303 of this machine
  * @param cellId id of the only cell to use. In YAML, put it in quotes. Default: the first cell that serves the client
  * @param failFast whether the application fails to start if the cell does not answer
+ * @param startInBackground whether the registrations and watches of the LockService bean go on in the background if the cell does not
+ *     answer at their start
  * @param instanceId name of this instance of the application. It must be unique, and stay the same after a
  *     restart. Default: the host's name, with the port if server.port is set
  * @param authority file with the certificate of the CA that signed the replicas' certificates. Default: the CAs that
@@ -49,6 +51,7 @@ record LockServiceProperties(
         @DefaultValue List<String> urls,
         @Nullable String cellId,
         @DefaultValue("false") boolean failFast,
+        @DefaultValue("false") boolean startInBackground,
         @Nullable String instanceId,
         @Nullable Path authority,
         @Nullable Path certificate,

@@ -10,9 +10,9 @@ final class NoLeaderFailureAnalyzer extends AbstractFailureAnalyzer<NoLeaderExce
     protected FailureAnalysis analyze(Throwable rootFailure, NoLeaderException cause) {
         return new FailureAnalysis(
                 "The application needs the lockservice cell to start, but: " + cause.getMessage(),
-                "Start the cell, or correct lockservice.urls or LOCKSERVICE_CELL. An application can start without its cell if"
-                        + " lockservice.fail-fast is false, and no bean opens a session when it is created:"
-                        + " let it inject RenewingSession.",
+                "Start the cell, or correct lockservice.urls or LOCKSERVICE_CELL. To start without the cell, leave"
+                        + " lockservice.fail-fast false, and set lockservice.start-in-background=true for beans that watch or"
+                        + " register. No bean may then read, write, lock or open a session while it is created.",
                 cause);
     }
 }

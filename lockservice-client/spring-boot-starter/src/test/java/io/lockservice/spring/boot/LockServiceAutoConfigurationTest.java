@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.LockService;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.SessionOptions;
@@ -105,6 +107,23 @@ class LockServiceAutoConfigurationTest {
                     assertTrue(advice(new NoLeaderFailureAnalyzer().analyze(failure))
                             .contains("lockservice.urls"));
                 });
+    }
+
+    @Test
+    void aBeanThatWatchesStartsWithoutTheCellOnlyWithTheProperty() {
+        ApplicationContextRunner watching = application
+                .withPropertyValues("lockservice.client.operation-timeout=1ms")
+                .withBean(Watching.class);
+        watching.run(context -> assertTrue(advice(new NoLeaderFailureAnalyzer().analyze(context.getStartupFailure()))
+                .contains("lockservice.start-in-background=true")));
+        watching.withPropertyValues("lockservice.start-in-background=true")
+                .run(context -> assertNull(context.getStartupFailure()));
+    }
+
+    static final class Watching {
+        Watching(LockService cell) throws InterruptedException {
+            cell.watch("/ls/local/app/size", file -> {});
+        }
     }
 
     @Test

@@ -52,7 +52,11 @@ public final class IsolatedCell implements TestCell {
             LockServiceClient client = cell.client(name);
             // The threads for listeners take this loader. The kit restores the caller's afterwards.
             Thread.currentThread().setContextClassLoader(TestCell.class.getClassLoader());
-            return LockServices.over(client, sessions, System.getProperty(Setting.BASE_DIRECTORY.property(), ""));
+            return LockServices.over(
+                    client,
+                    sessions,
+                    System.getProperty(Setting.BASE_DIRECTORY.property(), ""),
+                    Boolean.getBoolean(Setting.START_IN_BACKGROUND.property()));
         });
     }
 

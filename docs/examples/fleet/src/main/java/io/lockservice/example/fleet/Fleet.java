@@ -44,8 +44,11 @@ public final class Fleet {
             System.exit(2);
         }
         String name = arguments[1];
-        LockService cell =
-                LockService.builder().name(name).lease(Duration.ofSeconds(5)).connect();
+        LockService cell = LockService.builder()
+                .name(name)
+                .lease(Duration.ofSeconds(5))
+                .startInBackground(arguments[0].equals("machine"))
+                .connect();
         Runtime.getRuntime().addShutdownHook(new Thread(cell::close));
         if (arguments[0].equals("machine")) {
             runMachine(cell, name);

@@ -2,6 +2,7 @@ package io.lockservice.example.settings;
 
 import io.lockservice.CellFile;
 import io.lockservice.LockService;
+import io.lockservice.Subscription;
 
 /** Each instance keeps a file in memory, and reads that copy for its requests. A watch keeps the copy up to date. */
 public final class Settings {
@@ -13,7 +14,7 @@ public final class Settings {
     private Settings() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        try (LockService cell = LockService.connect()) {
+        try (LockService cell = LockService.builder().startInBackground(true).connect()) {
             if (arguments.length == 2 && arguments[0].equals("set")) {
                 cell.write(FILE, arguments[1]);
             } else if (arguments.length == 1 && arguments[0].equals("serve")) {
@@ -26,11 +27,12 @@ public final class Settings {
     }
 
     private static void serve(LockService cell) throws InterruptedException {
-        // This returns once the listener has had the file, so no request sees the default by mistake.
-        cell.watch(FILE, file -> {
+        Subscription settings = cell.watch(FILE, file -> {
             current = file.map(CellFile::text).orElse(DEFAULT);
             System.out.println("the settings are " + current);
         });
+        // No request may see the default by mistake, so a start during an outage waits here.
+        settings.started().join();
         while (true) {
             System.out.println("a request is answered with " + current);
             Thread.sleep(1_000);

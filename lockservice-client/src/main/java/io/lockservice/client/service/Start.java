@@ -1,0 +1,120 @@
+package io.lockservice.client.service;
+
+import io.lockservice.LockService;
+import io.lockservice.client.Pending;
+import io.lockservice.client.internal.Retries;
+import io.lockservice.client.internal.log.PlainLog;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The start of a watch or a registration. Decides when the program's call returns, and whether a failure ends the start. Confined to the
+ * loop, except for {@link #started}.
+ */
+final class Start<T> {
+    private static final System.Logger LOG = PlainLog.of(LockService.class);
+
+    private final Calls calls;
+    private final Retries retries;
+    private final String what;
+    private final Promise<T> call = Promise.promise();
+    private final Set<Promise<Void>> waiters = new LinkedHashSet<>();
+    private @Nullable Throwable refusal;
+    private boolean isOver;
+
+    Start(Calls calls, String what) {
+        this.calls = calls;
+        this.retries = calls.client.retries();
+        this.what = what;
+    }
+
+    /** The program's call. It does not wait in an outage that another start has met, or each watch would delay the program by the timeout. */
+    Pending<T> call(T result, Runnable cancel) {
+        Throwable outage = retries.outage();
+        if (outage != null && !calls.startsInBackground.isEmpty()) {
+            goOnInBackground(result, outage);
+        }
+        return new Pending<>(call.future(), cancel);
+    }
+
+    void succeeded(T result) {
+        end(null);
+        call.tryComplete(result);
+    }
+
+    /** Returns false if the failure ends the start, so that the caller must end {@code result}. */
+    boolean outlasts(T result, Throwable failure) {
+        if (isOver) {
+            return refusal == null;
+        }
+        boolean isTemporary = retries.isTemporary(failure);
+        if (isTemporary && calls.mayStartInBackground) {
+            goOnInBackground(result, failure);
+        }
+        if (!call.future().isComplete()) {
+            end(failure);
+            call.fail(failure);
+            return false;
+        }
+        tellWaiters(isTemporary ? null : failure);
+        return true;
+    }
+
+    boolean isOver() {
+        return isOver;
+    }
+
+    /** The program or its client has closed the result. */
+    void closed() {
+        end(Failures.closed());
+        call.tryFail(Failures.closed());
+    }
+
+    /** See {@link io.lockservice.Subscription#started}. */
+    CompletableFuture<Void> started() {
+        return calls.unobservedFuture(() -> {
+            if (refusal != null) {
+                return Pending.failed(refusal);
+            }
+            if (isOver) {
+                return new Pending<>(Future.succeededFuture(), () -> {});
+            }
+            Promise<Void> waiter = Promise.promise();
+            waiters.add(waiter);
+            return new Pending<>(waiter.future(), () -> waiters.remove(waiter));
+        });
+    }
+
+    private void goOnInBackground(T result, Throwable why) {
+        if (call.tryComplete(result)) {
+            calls.startsInBackground.add(this);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    what + " has not started, and the client keeps trying in the background: " + why.getMessage());
+        }
+    }
+
+    private void end(@Nullable Throwable failure) {
+        if (!isOver) {
+            isOver = true;
+            if (calls.startsInBackground.remove(this) && failure == null) {
+                LOG.log(System.Logger.Level.INFO, what + " has started");
+            }
+            tellWaiters(failure);
+        }
+    }
+
+    private void tellWaiters(@Nullable Throwable failure) {
+        refusal = failure;
+        if (failure != null || isOver) {
+            List<Promise<Void>> all = List.copyOf(waiters);
+            waiters.clear();
+            all.forEach(each -> each.complete(null, failure));
+        }
+    }
+}
