@@ -97,6 +97,11 @@ dns:
     clusterIP: ""
     loadBalancerSourceRanges: []
     annotations: {}
+  # true: the Service NAME-dns-fallback also has the pods that are not ready. Resolvers ask it second, so that names outlast the loss of the
+  # quorum. It needs `config.dns.staleTtlMs`.
+  fallback:
+    enabled: false
+    service: {type: ClusterIP, clusterIP: "", loadBalancerSourceRanges: [], annotations: {}}
 
 zookeeper:
   # true: ZooKeeper's clients connect to port 2281, with TLS and a certificate.

@@ -23,7 +23,11 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | replace "+" "_" | quote }}
   first: 1
   count: {{ int .Values.replicas }}
   service: {{ toJson .Values.service }}
-  dnsService: {{ toJson .Values.dns.service }}
+  dnsServices:
+    dns: {{ toJson .Values.dns.service }}
+    {{- if (.Values.dns.fallback).enabled }}
+    dns-fallback: {{ merge (deepCopy (.Values.dns.fallback.service | default dict)) $internal | toJson }}
+    {{- end }}
   placement: {}
 - name: {{ $name }}-observer
   value: observers.replicas
@@ -31,7 +35,8 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | replace "+" "_" | quote }}
   first: 101
   count: {{ int $observers.replicas }}
   service: {{ $observers.service | default $internal | toJson }}
-  dnsService: {{ $observers.dnsService | default $internal | toJson }}
+  dnsServices:
+    dns: {{ $observers.dnsService | default $internal | toJson }}
   placement: {{ pick $observers "nodeSelector" "tolerations" | toJson }}
 {{- end }}
 

@@ -23,6 +23,9 @@
 {{- if and .Values.tls.secret .Values.tls.certManager.issuer }}
   {{- fail "set either tls.secret or tls.certManager.issuer" }}
 {{- end }}
+{{- if and (.Values.dns.fallback).enabled (not (and .Values.dns.enabled (int ((.Values.config).dns).staleTtlMs))) }}
+  {{- fail "dns.fallback needs dns.enabled, and stale answers: set config.dns.staleTtlMs to 1000" }}
+{{- end }}
 {{- if and .Values.dns.enabled (not (regexMatch "^[A-Za-z0-9]([-A-Za-z0-9]{0,61}[A-Za-z0-9])?$" .Values.cell)) }}
   {{- fail "with dns.enabled, `cell` must have 1 to 63 letters, digits and hyphens" }}
 {{- end }}

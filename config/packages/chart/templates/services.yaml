@@ -34,20 +34,20 @@ spec:
   ports:
     - {name: http, port: {{ $ports.http }}, appProtocol: https}
     - {name: bus, port: {{ $ports.bus }}}
-{{- if .Values.dns.enabled }}
+{{- range $suffix, $service := .Values.dns.enabled | ternary $group.dnsServices dict }}
 ---
 # DNS has no credentials, so a load balancer for the other ports does not expose it.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ $name }}-dns
-  namespace: {{ quote .Release.Namespace }}
-  labels: {{- include "lockservice.labels" . | nindent 4 }}
-  annotations: {{ toJson $group.dnsService.annotations }}
+  name: {{ $name }}-{{ $suffix }}
+  namespace: {{ quote $.Release.Namespace }}
+  labels: {{- include "lockservice.labels" $ | nindent 4 }}
+  annotations: {{ toJson .annotations }}
 spec:
-  {{- include "lockservice.exposure" $group.dnsService | nindent 2 }}
-  {{- if $group.observes }}
-  # An observer that is cut off is not ready, and can still give stale answers.
+  {{- include "lockservice.exposure" $service | nindent 2 }}
+  {{- if or $group.observes (eq $suffix "dns-fallback") }}
+  # A replica that reaches no quorum is not ready, and can still give stale answers.
   publishNotReadyAddresses: true
   {{- end }}
   selector: {app: {{ $name }}}
