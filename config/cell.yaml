@@ -3,9 +3,9 @@
 #
 #   lockservice-server --config cell.yaml --replica ID --data DIR
 #
-# Only `cell` and `replicas` are required. Every other key has its default here, so you can leave it out. The exception is
-# `logPercent`: leave it out only together with `logBytes`. If a key is unknown or a value is not allowed, the replica does not
-# start and prints one line that names the key and what is allowed. To get that line without a start:
+# Only `cell` and `replicas` are required. Every other key has its default here, so you can leave it out. But
+# `dns.staleTtlMs` is on here, and leave out `logPercent` only together with `logBytes`. If a key is unknown or a value is not allowed,
+# the replica does not start and prints one line that names the key and what is allowed. To get that line without a start:
 #
 #   lockservice-server check --config cell.yaml
 #
@@ -141,6 +141,9 @@ dns:
   # The host names or IP addresses for the NS records of those zones. Resolvers expect them to answer at port 53. A host name must be
   # outside the zones. Default: the hosts of the replicas in this file that have a `dns` port.
   nameServers: []
+  # If an instance has a host name in one of these domains, such as [corp.example.com], the replica asks its own resolver and adds the
+  # addresses to its answer. dnsmasq and CoreDNS need that. Whoever may register can learn those addresses. Default: none.
+  allowedDomains: []
   # [0 to 86400000] How long resolvers may cache an answer, also the answer that a name does not exist. Rounded down to whole
   # seconds.
   ttlMs: 5000
@@ -150,8 +153,8 @@ dns:
   maxStaleMs: 30000
   # [0 to 30000] Above 0, a replica goes on answering after maxStaleMs, also after a restart, and resolvers may cache those answers
   # for this long. Rounded up to whole seconds. The replica then refuses names that it does not know. 0: it refuses all names.
-  # See "An isolated site" in docs/using/dns.md.
-  staleTtlMs: 0
+  # Give a new cell 1000. See "Names in an outage" in docs/using/dns.md. Default: 0.
+  staleTtlMs: 1000
 
 # The ports for programs written for ZooKeeper. docs/using/zookeeper-security.md shows how to secure them.
 zookeeper:

@@ -65,6 +65,7 @@ final class ConfigCheck {
     /** Logs what is allowed in the configuration, but probably a mistake. */
     static void warn(CellConfig config) {
         warnOfHosts(config);
+        config.dnsZones().doubts(config.replicas()).forEach(each -> LOG.log(Level.WARNING, each));
         sizeConflicts(config.settings(), Runtime.getRuntime().maxMemory())
                 .forEach(each -> LOG.log(Level.WARNING, each));
         if (config.settings().get(Setting.VERTX_EVENT_LOOPS) > 1) {

@@ -290,7 +290,11 @@ public final class ReplicaServer {
         return http.start(bus.vertx())
                 .compose(open -> dnsSettings(config, member)
                         .map(dns -> new DnsServer(
-                                dns, parts.driver(), parts.metrics().dns(), services))
+                                dns,
+                                parts.driver(),
+                                parts.metrics().dns(),
+                                services,
+                                host -> checks.addressesOf(host, bus.context())))
                         .map(dns -> dns.start(bus.vertx()).map(opened -> new Servers(http, opened, null, checks)))
                         .orElseGet(() -> Future.succeededFuture(new Servers(http, null, null, checks)))
                         .recover(cause -> http.close().transform(closed -> Future.failedFuture(cause))));
@@ -336,7 +340,8 @@ public final class ReplicaServer {
                 config.settings(),
                 DnsSettings.Limits.DEFAULT.withAtMost(FileBudget.OF_PROCESS.dnsConnections()),
                 config.dnsZones().names(),
-                config.dnsZones().nameServers()));
+                config.dnsZones().nameServers(),
+                config.dnsZones().allowedDomains()));
     }
 
     private static HttpSettings httpSettings(

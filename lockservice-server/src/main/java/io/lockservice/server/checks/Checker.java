@@ -64,17 +64,18 @@ final class Checker {
 
     Checker(
             EventLoop loop,
+            Timeouts timeouts,
+            Lookups lookups,
             ReplicaCalls replica,
             Networks allowed,
             FairLimiter connections,
             BiConsumer<Integer, Message> send,
             StatusWrites writes) {
-        Timeouts timeouts = new Timeouts(loop);
         this.loop = loop;
         this.replica = replica;
         this.allowed = allowed;
         this.send = send;
-        this.prober = new Prober(loop, timeouts, new Lookups(loop, timeouts, Lookups::ofMachine), allowed);
+        this.prober = new Prober(loop, timeouts, lookups, allowed);
         this.attempts = new Attempts(connections, System::nanoTime);
         this.others = new IndirectProbes(timeouts, send);
         this.writes = writes;

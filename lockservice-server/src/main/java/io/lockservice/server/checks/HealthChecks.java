@@ -12,22 +12,28 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * The health checks of one replica. Passes everything to their own event loop, whose thread starts with the first checked instance.
+ * The health checks of one replica. Passes everything to their own event loop, whose thread starts with the first checked instance
+ * or lookup.
  * Threading: any thread.
  */
 public final class HealthChecks implements ServiceView.Follower {
     private final EventLoopGroup threads =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("checks"), NioIoHandler.newFactory());
     private final EventLoop loop = threads.next();
+    private final Timeouts timeouts = new Timeouts(loop);
+    private final Lookups lookups = new Lookups(loop, timeouts, Lookups::ofMachine);
     private final Checker checker;
     private volatile boolean hasHadWork;
 
@@ -39,7 +45,8 @@ public final class HealthChecks implements ServiceView.Follower {
      */
     public HealthChecks(
             ReplicaCalls replica, Networks allowed, FairLimiter connections, BiConsumer<Integer, Message> send) {
-        checker = new Checker(loop, replica, allowed, connections, send, new StatusWrites(replica, this::onLoop));
+        checker = new Checker(
+                loop, timeouts, lookups, replica, allowed, connections, send, new StatusWrites(replica, this::onLoop));
     }
 
     @Override
@@ -57,6 +64,17 @@ public final class HealthChecks implements ServiceView.Follower {
                 onLoop(() -> checker.received(from, about));
             }
         }
+    }
+
+    /** Looks up a host as a check does, and completes on {@code context}. Empty if it has no address, or DNS is slow or broken. */
+    public Future<List<InetAddress>> addressesOf(String name, Context context) {
+        Promise<List<InetAddress>> found = Promise.promise();
+        Lookups.Host host = new Lookups.Host(name);
+        onLoop(() -> lookups.refresh(host).onComplete(ended -> {
+            List<InetAddress> addresses = Objects.requireNonNullElse(host.addresses(), List.of());
+            context.runOnContext(there -> found.complete(addresses));
+        }));
+        return found.future();
     }
 
     private void onLoop(Runnable task) {

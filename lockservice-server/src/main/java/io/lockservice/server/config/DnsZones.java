@@ -1,19 +1,21 @@
 package io.lockservice.server.config;
 
 import io.netty.util.NetUtil;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The zones that DNS serves besides {@code <cell>.ls}. All names are in lower case, without a dot at the end.
+ * The names that DNS serves besides {@code <cell>.ls}. All names are in lower case, without a dot at the end.
  *
  * @param nameServers the host names or IP addresses for the NS records of each zone
+ * @param allowedDomains the domains in which a replica may look up the hosts of instances
  */
-public record DnsZones(List<String> names, List<String> nameServers) {
-    /** What holds without {@code dns.zones}. */
-    public static final DnsZones NONE = new DnsZones(List.of(), List.of());
+public record DnsZones(List<String> names, List<String> nameServers, List<String> allowedDomains) {
+    /** What holds without the section {@code dns}. */
+    public static final DnsZones NONE = new DnsZones(List.of(), List.of(), List.of());
 
     private static final int MAX_NAME_CHARS = 253;
 
@@ -26,16 +28,25 @@ public record DnsZones(List<String> names, List<String> nameServers) {
     private static final String SERVERS =
             "give the host names or IP addresses at which resolvers reach the cell, without a port";
 
+    private static final String DOMAINS = "give domains such as corp.example.com, which includes all names below it";
+
     public DnsZones {
         names = List.copyOf(names);
         nameServers = List.copyOf(nameServers);
+        allowedDomains = List.copyOf(allowedDomains);
     }
 
     static DnsZones read(Section dns, String cell, List<CellConfig.Member> replicas) {
         List<String> zones = folded(dns.texts("zones", ZONES).stream());
         List<String> servers = folded(dns.texts("nameServers", SERVERS).stream());
+        List<String> domains = folded(dns.texts("allowedDomains", DOMAINS).stream());
+        for (String domain : domains) {
+            if (!isName(domain, MAX_NAME_CHARS)) {
+                throw dns.error("allowedDomains", ConfigException.quoted(domain) + " cannot be a domain; " + DOMAINS);
+            }
+        }
         if (zones.isEmpty()) {
-            return NONE;
+            return new DnsZones(List.of(), List.of(), domains);
         }
         if (servers.isEmpty()) {
             servers = folded(replicas.stream().filter(each -> each.dns() != 0).map(CellConfig.Member::host));
@@ -51,7 +62,20 @@ public record DnsZones(List<String> names, List<String> nameServers) {
             }
         }
         servers.forEach(server -> checkServer(dns, server, zones));
-        return new DnsZones(zones, servers);
+        return new DnsZones(zones, servers, domains);
+    }
+
+    /** Says what is probably a mistake. Released configurations must start, so these are only warnings. */
+    public List<String> doubts(List<CellConfig.Member> replicas) {
+        List<String> doubts = new ArrayList<>();
+        if (!equals(NONE) && replicas.stream().allMatch(each -> each.dns() == 0)) {
+            doubts.add("the section dns has no effect, because no replica has a dns port: give each replica one");
+        }
+        names.stream()
+                .filter(zone -> zone.startsWith("service."))
+                .forEach(zone -> doubts.add("the zone " + zone + " has names such as web.service." + zone + ". For web."
+                        + zone + ", put " + zone.substring("service.".length()) + " into dns.zones"));
+        return doubts;
     }
 
     private static void checkServer(Section dns, String server, List<String> zones) {

@@ -1,5 +1,6 @@
 package io.lockservice.server.dns;
 
+import io.netty.handler.codec.dns.DefaultDnsQuestion;
 import io.netty.handler.codec.dns.DnsQuestion;
 import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 record Answers(Zones zones, RandomGenerator random, LongSupplier serial, long ttlSeconds, long staleTtlSeconds) {
     /** Maximum number of instances in a reply, whatever its size limit is. This limits the cost of a query. */
     static final int MAX_INSTANCES = 256;
+
+    /** How many aliases in a row a reply follows within the cell. Instances can name each other in a circle. */
+    static final int MAX_ALIASES = 4;
 
     private static final DnsRecordType HINFO = DnsRecordType.valueOf(13);
 
@@ -60,6 +65,23 @@ record Answers(Zones zones, RandomGenerator random, LongSupplier serial, long tt
         static Answer refused(DnsResponseCode code) {
             return new Answer(code, false, List.of(), List.of(), List.of(), false);
         }
+
+        /** The target of the alias with which the records end; null if they end otherwise. */
+        @Nullable
+        String openAlias() {
+            return !answers.isEmpty()
+                            && answers.get(answers.size() - 1) instanceof Records.Reference last
+                            && last.type().equals(DnsRecordType.CNAME)
+                    ? last.target()
+                    : null;
+        }
+
+        /** This answer with further records. */
+        Answer and(List<DnsRecord> further, boolean arePart) {
+            List<DnsRecord> all =
+                    Stream.concat(answers.stream(), further.stream()).toList();
+            return new Answer(code, authoritative, all, authority, additional, arePart);
+        }
     }
 
     /**
@@ -79,7 +101,41 @@ record Answers(Zones zones, RandomGenerator random, LongSupplier serial, long tt
             return Answer.refused(DnsResponseCode.REFUSED);
         }
         Answers timed = age == Age.STALE ? new Answers(zones, random, serial, staleTtlSeconds, staleTtlSeconds) : this;
-        return timed.withAuthority(found.zone(), timed.at(found.zone(), found.place(), question, source));
+        Answer first = timed.at(found.zone(), found.place(), question, source);
+        return timed.withAuthority(found.zone(), timed.followed(first, question, source));
+    }
+
+    /** Adds the records behind an alias for a name of the cell, because dnsmasq and CoreDNS do not ask for them. */
+    private Answer followed(Answer first, DnsQuestion question, QuerySource source) {
+        Answer answer = first;
+        while (isForAddress(question.type()) && answer.openAlias() != null) {
+            String target = answer.openAlias();
+            Zones.@Nullable Found found = zones.find(target);
+            if (found == null || !(found.place() instanceof Zone.Place.Named named)) {
+                break;
+            }
+            if (answer.answers().size() > MAX_ALIASES
+                    || answer.answers().stream().anyMatch(each -> each.name().equalsIgnoreCase(target))) {
+                return first;
+            }
+            int usedBytes = answer.answers().stream()
+                    .mapToInt(each ->
+                            Records.COMPRESSED_BYTES + Records.data(each).readableBytes())
+                    .sum();
+            Answer next = named(
+                    new DefaultDnsQuestion(target, question.type()),
+                    named.offer(),
+                    new QuerySource(source.address(), source.roomBytes() - usedBytes));
+            answer = answer.and(next.answers(), next.isPart());
+            if (next.openAlias() == null) {
+                break;
+            }
+        }
+        return answer;
+    }
+
+    static boolean isForAddress(DnsRecordType type) {
+        return type.equals(DnsRecordType.A) || type.equals(DnsRecordType.AAAA);
     }
 
     /** Adds the SOA record to a negative answer. It defines how long that answer may be cached (RFC 2308). */
@@ -135,9 +191,7 @@ record Answers(Zones zones, RandomGenerator random, LongSupplier serial, long tt
 
     private Answer named(DnsQuestion question, ServiceRecords offer, QuerySource source) {
         DnsRecordType type = question.type();
-        boolean ofHost =
-                type.equals(DnsRecordType.A) || type.equals(DnsRecordType.AAAA) || type.equals(DnsRecordType.CNAME);
-        if (ofHost && offer.hasHostNamesOnly()) {
+        if ((isForAddress(type) || type.equals(DnsRecordType.CNAME)) && offer.hasHostNamesOnly()) {
             return alias(question, offer.all());
         }
         if (type.equals(DnsRecordType.A)) {
@@ -197,16 +251,13 @@ record Answers(Zones zones, RandomGenerator random, LongSupplier serial, long tt
         return positive(choice, records, List.of());
     }
 
-    /**
-     * A name can have only one alias, so this chooses one of the hosts at random. The record must not be cached,
-     * because a resolver would then also use it for other types, and this name has SRV and TXT records.
-     */
+    /** A name can have only one alias, so this chooses one of the hosts at random. */
     private Answer alias(DnsQuestion question, WeightedInstances hosts) {
         return positive(
                 hosts.choose(1, random).stream()
-                        .map(InstanceRecords::cname)
+                        .map(InstanceRecords::host)
                         .filter(Objects::nonNull)
-                        .map(host -> Records.raw(question.name(), DnsRecordType.CNAME, 0, host))
+                        .map(host -> Records.cname(question.name(), host))
                         .toList(),
                 List.of());
     }
@@ -220,7 +271,7 @@ record Answers(Zones zones, RandomGenerator random, LongSupplier serial, long tt
             choice = choose(offer.all(), source, each -> srvBytes(each) + addressBytes(each));
         }
         for (InstanceRecords each : choice.targets()) {
-            places.add(new Records.Srv(question.name(), ttlSeconds, each));
+            places.add(Records.srv(question.name(), ttlSeconds, each));
             byte[] address = each.address();
             if (address != null) {
                 DnsRecordType type = each.isIpv4() ? DnsRecordType.A : DnsRecordType.AAAA;

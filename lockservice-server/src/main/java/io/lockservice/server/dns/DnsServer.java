@@ -13,8 +13,11 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +31,7 @@ public final class DnsServer {
     private static final long MS_PER_SECOND = 1_000;
 
     private final DnsSettings settings;
-    private final Freshness freshness;
+    private final QueryHandler queries;
     private final UdpServer udp;
     private final TcpServer tcp;
     private volatile int actualPort = -1;
@@ -37,14 +40,22 @@ public final class DnsServer {
     /**
      * Creates a server that does not listen yet.
      *
+     * @param resolver looks up a host that ends with a dot. Its future must complete soon, and on the event loop of the services
      * @throws IllegalArgumentException if the name of the cell is not a valid DNS label
      */
-    public DnsServer(DnsSettings settings, ReplicaCalls replica, DnsMetrics metrics, ServiceView services) {
+    public DnsServer(
+            DnsSettings settings,
+            ReplicaCalls replica,
+            DnsMetrics metrics,
+            ServiceView services,
+            Function<String, Future<List<InetAddress>>> resolver) {
         this(
                 settings,
                 new QueryHandler(
                         new Replies(
-                                answers(settings, services), settings.values().getInt(DNS_MAX_UDP_BYTES)),
+                                answers(settings, services),
+                                new OutsideHosts(settings.allowedDomains(), resolver, System::nanoTime),
+                                settings.values().getInt(DNS_MAX_UDP_BYTES)),
                         new Freshness(
                                 replica,
                                 services::whenSeen,
@@ -58,7 +69,7 @@ public final class DnsServer {
     /** A server that answers with {@code queries}. */
     DnsServer(DnsSettings settings, QueryHandler queries) {
         this.settings = settings;
-        this.freshness = queries.freshness();
+        this.queries = queries;
         SourceLimit limit = new SourceLimit(settings.limits(), new SecureRandom().nextLong(), System.nanoTime());
         this.udp = new UdpServer(queries, limit, System::nanoTime);
         this.tcp = new TcpServer(queries, settings.limits(), System::nanoTime);
@@ -92,7 +103,7 @@ public final class DnsServer {
                             .recover(cause -> couldNotListen("UDP", actualPort, cause));
                 })
                 .map(opened -> {
-                    freshness.start(vertx);
+                    queries.freshness().start(vertx);
                     return this;
                 })
                 .onComplete(started));
@@ -112,7 +123,7 @@ public final class DnsServer {
         }
         Promise<Void> closed = Promise.promise();
         started.runOnContext(here -> {
-            freshness.close();
+            queries.close();
             Future.join(udp.close(), tcp.close()).<Void>mapEmpty().onComplete(closed);
         });
         return closed.future();

@@ -13,6 +13,7 @@ import java.util.List;
  * @param limits limits for clients
  * @param zones the zones besides {@code <cell>.ls}, in lower case and without a dot at the end
  * @param nameServers the host names or IP addresses for their NS records
+ * @param allowedDomains the domains in which the server may look up the hosts of instances
  */
 public record DnsSettings(
         String cell,
@@ -21,10 +22,11 @@ public record DnsSettings(
         Settings values,
         Limits limits,
         List<String> zones,
-        List<String> nameServers) {
+        List<String> nameServers,
+        List<String> allowedDomains) {
     /** Without further zones. */
     public DnsSettings(String cell, String host, int port, Settings values, Limits limits) {
-        this(cell, host, port, values, limits, List.of(), List.of());
+        this(cell, host, port, values, limits, List.of(), List.of(), List.of());
     }
 
     /**

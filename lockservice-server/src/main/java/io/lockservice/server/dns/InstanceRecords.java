@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the fully qualified name, with a dot at the end
  * @param weight determines how often clients should choose this instance
  * @param address the address in 4 or 16 bytes, or null if the instance has a host name
- * @param cname the data of the CNAME record, or null if the instance has an IP address
+ * @param host its host name with a dot at the end, or null if the instance has an IP address
  * @param srv the data of the SRV record
  * @param text the data of the TXT record
  */
@@ -28,7 +28,7 @@ record InstanceRecords(
         String name,
         int weight,
         byte @Nullable [] address,
-        byte @Nullable [] cname,
+        @Nullable String host,
         byte[] srv,
         byte[] text) {
     static final int IPV4_BYTES = 4;
@@ -53,8 +53,8 @@ record InstanceRecords(
             return null;
         }
         byte[] srv = Records.srv(instance.weight(), instance.port(), host);
-        byte @Nullable [] cname = address == null ? Records.name(host) : null;
-        return new InstanceRecords(id, name, instance.weight(), address, cname, srv, text(registered));
+        return new InstanceRecords(
+                id, name, instance.weight(), address, address == null ? host : null, srv, text(registered));
     }
 
     private static byte @Nullable [] address(String text) {

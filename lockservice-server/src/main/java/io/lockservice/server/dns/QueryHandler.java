@@ -4,11 +4,11 @@ import io.lockservice.server.dns.DnsMetrics.Dropped;
 import io.lockservice.server.dns.DnsMetrics.Transport;
 import io.netty.handler.codec.dns.DnsQuery;
 import io.netty.handler.codec.dns.DnsResponseCode;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /**
  * Processes a query: computes the reply, encodes it and updates the metrics. Always releases the query and never
@@ -22,7 +22,7 @@ final class QueryHandler {
     private final Replies replies;
     private final Freshness freshness;
     private final DnsMetrics metrics;
-    private boolean told;
+    private boolean isQuiet;
 
     QueryHandler(Replies replies, Freshness freshness, DnsMetrics metrics) {
         this.replies = replies;
@@ -38,74 +38,68 @@ final class QueryHandler {
         return metrics;
     }
 
-    /** The reply as a datagram, or null if there is none. */
-    @Nullable
-    Buffer datagram(DnsQuery query, String address, Codec codec) {
-        return taken(query, Transport.UDP, replies.maxUdpBytes(), asked -> {
-            Age age = freshness.age();
-            Replies.Reply reply = replies.to(asked, address, Transport.UDP, age);
-            return new Written(reply, age, codec.datagram(reply.message()));
-        });
+    /** A query that still waits for a lookup then fails, which is no error. */
+    void close() {
+        isQuiet = true;
+        freshness.close();
+    }
+
+    /** The reply as a datagram. Fails if there is none. */
+    Future<Buffer> datagram(DnsQuery query, String address, Codec codec) {
+        Age age = freshness.age();
+        return replyTo(query, () -> replies.to(query, address, Transport.UDP, age))
+                .map(reply ->
+                        counted(reply, age, Transport.UDP, codec.datagram(reply.message()), replies.maxUdpBytes()))
+                .onFailure(this::failed);
     }
 
     /** Same as {@link #datagram}, for a truncated reply without records. */
-    @Nullable
-    Buffer cutShort(DnsQuery query, Codec codec) {
-        return taken(query, Transport.UDP, Edns.PLAIN_PAYLOAD_BYTES, asked -> {
-            Replies.Reply reply = replies.cutShort(asked);
-            return new Written(reply, Age.FRESH, codec.datagram(reply.message()));
-        });
+    Future<Buffer> cutShort(DnsQuery query, Codec codec) {
+        return replyTo(query, () -> Future.succeededFuture(replies.cutShort(query)))
+                .map(reply -> counted(
+                        reply, Age.FRESH, Transport.UDP, codec.datagram(reply.message()), Edns.PLAIN_PAYLOAD_BYTES))
+                .onFailure(this::failed);
     }
 
-    /** The reply for a TCP connection, or null if there is none. */
-    @Nullable
-    Buffer stream(DnsQuery query, String address, Codec codec) {
-        return taken(query, Transport.TCP, Integer.MAX_VALUE, asked -> {
-            Age age = freshness.age();
-            Replies.Reply reply = replies.to(asked, address, Transport.TCP, age);
-            return new Written(reply, age, codec.stream(reply.message()));
-        });
+    /** The reply for a TCP connection. Fails if there is none. */
+    Future<Buffer> stream(DnsQuery query, String address, Codec codec) {
+        Age age = freshness.age();
+        return replyTo(query, () -> replies.to(query, address, Transport.TCP, age))
+                .map(reply -> counted(reply, age, Transport.TCP, codec.stream(reply.message()), Integer.MAX_VALUE))
+                .onFailure(this::failed);
     }
 
-    private record Written(Replies.Reply reply, Age age, Buffer bytes) {
-        /**
-         * The code for the metrics. A replica with old data replies REFUSED, which counts as SERVFAIL, so that
-         * operators can distinguish it from other refusals.
-         */
-        int counted() {
-            boolean tooOld = age != Age.FRESH && reply.code() == DnsResponseCode.REFUSED.intValue();
-            return tooOld ? DnsResponseCode.SERVFAIL.intValue() : reply.code();
-        }
-    }
-
-    private @Nullable Buffer taken(
-            DnsQuery query, Transport transport, int mostBytes, Function<DnsQuery, Written> answered) {
+    private static Future<Replies.Reply> replyTo(DnsQuery query, Supplier<Future<Replies.Reply>> reply) {
         try {
-            Written written = answered.apply(query);
-            if (written.bytes.length() > mostBytes) {
-                throw new IllegalStateException("a reply of " + written.bytes.length() + " bytes by " + transport);
-            }
-            metrics.replied(transport, written.counted(), written.reply.truncated());
-            if (written.age == Age.STALE && written.reply.code() == DnsResponseCode.NOERROR.intValue()) {
-                metrics.repliedStale();
-            }
-            return written.bytes;
+            return reply.get();
         } catch (RuntimeException mistake) {
-            failed(mistake);
-            return null;
+            return Future.failedFuture(mistake);
         } finally {
             query.release();
         }
+    }
+
+    /** A replica with old data replies REFUSED, which counts as SERVFAIL, so that operators can distinguish it from other refusals. */
+    private Buffer counted(Replies.Reply reply, Age age, Transport transport, Buffer bytes, int mostBytes) {
+        if (bytes.length() > mostBytes) {
+            throw new IllegalStateException("a reply of " + bytes.length() + " bytes by " + transport);
+        }
+        boolean tooOld = age != Age.FRESH && reply.code() == DnsResponseCode.REFUSED.intValue();
+        metrics.replied(transport, tooOld ? DnsResponseCode.SERVFAIL.intValue() : reply.code(), reply.truncated());
+        if (age == Age.STALE && reply.code() == DnsResponseCode.NOERROR.intValue()) {
+            metrics.repliedStale();
+        }
+        return bytes;
     }
 
     /**
      * Counts an error in this program. Only the first one is logged, because a client may be able to repeat it at any
      * rate.
      */
-    void failed(RuntimeException mistake) {
+    void failed(Throwable mistake) {
         metrics.dropped(Dropped.FAILED);
-        if (!told) {
-            told = true;
+        if (!isQuiet) {
+            isQuiet = true;
             LOG.log(
                     Level.ERROR,
                     "a DNS query could not be answered; this is logged once, further ones are only counted",

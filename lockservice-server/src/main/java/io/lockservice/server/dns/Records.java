@@ -11,6 +11,7 @@ import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 
 /** Creates records and computes their encoded length. */
 final class Records extends DefaultDnsRecordEncoder {
@@ -27,9 +28,6 @@ final class Records extends DefaultDnsRecordEncoder {
     /** A record with a compressed name, without its data. */
     static final int COMPRESSED_BYTES = 2 + FIXED_BYTES;
 
-    /** Where the target begins in the data of an SRV record. */
-    static final int SRV_TARGET_OFFSET = 6;
-
     private static final int REFRESH_SECONDS = 3_600;
     private static final int RETRY_SECONDS = 600;
     private static final int EXPIRE_SECONDS = 86_400;
@@ -40,19 +38,28 @@ final class Records extends DefaultDnsRecordEncoder {
         return new DefaultDnsRawRecord(owner, type, ttlSeconds, Unpooled.wrappedBuffer(data));
     }
 
-    /** An SRV record, which knows the name in its data. */
-    static final class Srv extends DefaultDnsRawRecord {
+    /** A record whose data end with a name, so that the records of that name can be compressed. */
+    static final class Reference extends DefaultDnsRawRecord {
         private final String target;
 
-        Srv(String owner, long ttlSeconds, InstanceRecords target) {
-            super(owner, DnsRecordType.SRV, ttlSeconds, Unpooled.wrappedBuffer(target.srv()));
-            this.target = target.address() == null ? "" : target.name();
+        private Reference(String owner, DnsRecordType type, long ttlSeconds, byte[] data, String target) {
+            super(owner, type, ttlSeconds, Unpooled.wrappedBuffer(data));
+            this.target = target;
         }
 
-        /** The name of the instance in this zone, or an empty text for a host elsewhere. */
         String target() {
             return target;
         }
+    }
+
+    static DnsRecord srv(String owner, long ttlSeconds, InstanceRecords instance) {
+        String target = Objects.requireNonNullElse(instance.host(), instance.name());
+        return new Reference(owner, DnsRecordType.SRV, ttlSeconds, instance.srv(), target);
+    }
+
+    /** A resolver must not cache it. It would then also use it for other types, and an instance's name has SRV and TXT records. */
+    static DnsRecord cname(String owner, String target) {
+        return new Reference(owner, DnsRecordType.CNAME, 0, name(target), target);
     }
 
     static DnsRecord ptr(String owner, long ttlSeconds, String target) {

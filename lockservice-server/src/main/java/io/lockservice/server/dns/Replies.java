@@ -5,9 +5,12 @@ import io.netty.handler.codec.dns.DefaultDnsResponse;
 import io.netty.handler.codec.dns.DnsOpCode;
 import io.netty.handler.codec.dns.DnsQuery;
 import io.netty.handler.codec.dns.DnsRecord;
+import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponse;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.netty.handler.codec.dns.DnsSection;
+import io.vertx.core.Future;
+import java.net.Inet4Address;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one event loop.
  */
-record Replies(Answers answers, int maxUdpBytes) {
+record Replies(Answers answers, OutsideHosts outside, int maxUdpBytes) {
     /** Maximum size of a message in a TCP connection. */
     private static final int MAX_TCP_BYTES = 65_535;
 
@@ -34,13 +37,33 @@ record Replies(Answers answers, int maxUdpBytes) {
      */
     record Reply(DnsResponse message, int code, boolean truncated) {}
 
-    /** The reply to a {@code query} from {@code address}, from services of this {@code age}. */
-    Reply to(DnsQuery query, String address, Transport transport, Age age) {
+    /** The reply to a {@code query} from {@code address}, from services of this {@code age}. Only a lookup delays it. */
+    Future<Reply> to(DnsQuery query, String address, Transport transport, Age age) {
         Edns edns = Edns.of(query);
         int most = transport == Transport.TCP ? MAX_TCP_BYTES : Math.min(maxUdpBytes, edns.payloadBytes());
         Fitting fitting = new Fitting(query, edns, most);
-        return fitting.reply(
-                answer(query, edns, new QuerySource(address, fitting.left), age), transport == Transport.UDP);
+        Answers.Answer answer = answer(query, edns, new QuerySource(address, fitting.left), age);
+        return withOutsideAddresses(answer, query).map(whole -> fitting.reply(whole, transport == Transport.UDP));
+    }
+
+    /** Resolvers must not cache these addresses, because the cell is no authority for them. */
+    private Future<Answers.Answer> withOutsideAddresses(Answers.Answer answer, DnsQuery query) {
+        String host = answer.openAlias();
+        if (host == null) {
+            return Future.succeededFuture(answer);
+        }
+        DnsRecordType type = query.<DnsRecord>recordAt(DnsSection.QUESTION).type();
+        if (!Answers.isForAddress(type)) {
+            return Future.succeededFuture(answer);
+        }
+        return outside.addressesOf(host)
+                .map(found -> answer.and(
+                        found.stream()
+                                .filter(each -> (each instanceof Inet4Address) == type.equals(DnsRecordType.A))
+                                .limit(Answers.MAX_INSTANCES)
+                                .map(each -> Records.raw(host, type, 0, each.getAddress()))
+                                .toList(),
+                        answer.isPart()));
     }
 
     /** A truncated reply without records, which tells the client to retry with TCP. It is not larger than the query. */
@@ -122,9 +145,8 @@ record Replies(Answers answers, int maxUdpBytes) {
                 left -= bytes;
                 written += bytes;
                 message.addRecord(section, compressed == null ? each : compressed);
-                if (each instanceof Records.Srv srv && written <= Compressed.MAX_OFFSET) {
-                    offsets.putIfAbsent(
-                            srv.target(), written - srv.content().readableBytes() + Records.SRV_TARGET_OFFSET);
+                if (each instanceof Records.Reference reference && written <= Compressed.MAX_OFFSET) {
+                    offsets.putIfAbsent(reference.target(), written - Records.nameBytes(reference.target()));
                 }
             }
             return true;

@@ -2,13 +2,14 @@ package io.lockservice.server.dns;
 
 import io.lockservice.server.dns.DnsMetrics.Dropped;
 import io.netty.channel.ChannelFuture;
+import io.netty.handler.codec.dns.DnsQuery;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.util.function.Consumer;
 
 /**
- * A connection whose queries are answered in order. Received data is stored as bytes until the earlier queries are answered. Nothing is read
+ * A connection whose queries are answered in order, unless one waits for a lookup (RFC 7766, section 7). Received data is stored as bytes until the earlier queries are answered. Nothing is read
  * while the client does not accept replies, so such a client uses no more than two buffers.
  *
  * <p>Threading: the event loop of the replica.
@@ -83,13 +84,9 @@ final class TcpConnection {
             if (to > unread.length()) {
                 throw new Codec.Malformed();
             }
-            Buffer reply = queries.stream(codec.query(unread.getBuffer(from, to)), address, codec);
-            if (reply == null) {
-                breakOff();
-                return;
-            }
+            DnsQuery query = codec.query(unread.getBuffer(from, to));
             asked.accept(this);
-            socket.write(reply);
+            queries.stream(query, address, codec).onComplete(socket::write, mistake -> breakOff());
         } catch (Codec.Malformed malformed) {
             // The start of the next query is unknown.
             queries.metrics().dropped(Dropped.MALFORMED);

@@ -99,19 +99,15 @@ final class UdpServer {
             return;
         }
         boolean whole = allowance == SourceLimit.Allowance.WHOLE;
-        Buffer reply = whole ? queries.datagram(query, address, codec) : queries.cutShort(query, codec);
-        if (reply != null) {
+        (whole ? queries.datagram(query, address, codec) : queries.cutShort(query, codec)).onSuccess(reply -> {
             // A large reply counts as several, so that dns.maxUdpBytes does not change how much a forged sender can
             // cause.
             limit.takeMore(address, (reply.length() - 1) / Edns.SAFE_PAYLOAD_BYTES);
-        }
-        send(reply, sender);
+            send(reply, sender);
+        });
     }
 
-    private void send(@Nullable Buffer reply, Sender sender) {
-        if (reply == null) {
-            return;
-        }
+    private void send(Buffer reply, Sender sender) {
         sending++;
         try {
             sender.send(reply).onComplete(sent -> sending--);

@@ -41,7 +41,8 @@ final class Zones {
         return null;
     }
 
-    private static boolean isWithin(String name, String parent) {
+    /** Both names must be in lower case, and end with a dot. */
+    static boolean isWithin(String name, String parent) {
         return name.equals(parent)
                 || (name.endsWith(parent) && name.charAt(name.length() - parent.length() - 1) == '.');
     }

@@ -89,9 +89,28 @@ class ConfigFileTest {
     }
 
     @Test
+    void allowedDomainsNeedNoZone() throws IOException {
+        assertEquals(
+                List.of("corp.test"),
+                read(MINIMAL + "dns: {allowedDomains: [Corp.test.]}").dnsZones().allowedDomains());
+    }
+
+    @Test
+    void zonesThatCannotWorkAsMeantGetAWarning() throws IOException {
+        CellConfig config = read(MINIMAL + "dns: {zones: [service.consul]}");
+        assertEquals(
+                List.of("the zone service.consul has names such as web.service.service.consul."
+                        + " For web.service.consul, put consul into dns.zones"),
+                config.dnsZones().doubts(config.replicas()));
+        List<Member> withoutDns = config.replicas().subList(0, 1);
+        assertTrue(config.dnsZones().doubts(withoutDns).get(0).contains("no replica has a dns port"));
+        assertEquals(List.of(), DnsZones.NONE.doubts(withoutDns));
+    }
+
+    @Test
     void theNameServersOfZonesAreTheReplicasWithDnsByDefault() throws IOException {
         assertEquals(
-                new DnsZones(List.of("consul"), List.of("beta.example")),
+                new DnsZones(List.of("consul"), List.of("beta.example"), List.of()),
                 read(MINIMAL + "dns: {zones: [Consul., consul]}").dnsZones());
         assertEquals(
                 List.of("10.0.0.53"),
@@ -182,8 +201,12 @@ class ConfigFileTest {
     }
 
     @Test
-    void theDocumentedFileSaysTheDefaults() {
-        assertEquals(CellConfig.embedded().withCheckNetworks(Networks.NONE), ConfigFile.read(DOCUMENTED));
+    void theDocumentedFileSaysTheDefaultsButHasStaleAnswers() {
+        assertEquals(
+                CellConfig.embedded()
+                        .withCheckNetworks(Networks.NONE)
+                        .withSettings(Settings.DEFAULT.with(Setting.DNS_STALE_TTL_MS, 1_000)),
+                ConfigFile.read(DOCUMENTED));
     }
 
     @Test
@@ -322,6 +345,7 @@ class ConfigFileTest {
                 "dns: {zones: [Paris.ls.]} | the zone that the cell always has",
                 "dns: {zones: [consul, service.consul]} | would hide the services",
                 "dns: {zones: [example]} | is inside dns.zones",
+                "dns: {allowedDomains: ['*.example.com']} | cannot be a domain",
                 "dns: {zones: [consul], nameServers: [10.0.0.256]} | cannot be a name server",
                 "security: {jwt: {keys: a, issuer: b, audience: c, claim: actor}} | security.jwt.prefix: is missing",
                 "security: {jwt: {keys: a, issuer: b, audience: c, require: }} | require: is empty",

@@ -112,7 +112,8 @@ class ConfigurationReferenceTest {
         Map<String, Key> keys = documentedKeys();
         for (Setting each : Setting.values()) {
             Key key = keys.getOrDefault(each.key(), new Key("", ""));
-            assertEquals(Long.toString(each.standard()), key.value(), each.key());
+            List<String> inWords = findAll("Default: (\\d+)\\.", key.description());
+            assertEquals(Long.toString(each.standard()), inWords.isEmpty() ? key.value() : inWords.get(0), each.key());
             assertEquals(
                     List.of(each.min() + " to " + each.max()),
                     findAll("^\\[(\\d+ to \\d+)", key.description()),

@@ -3,6 +3,8 @@ package io.lockservice.server.dns;
 import io.lockservice.server.registry.DnsLabel;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceInstance;
+import io.vertx.core.Promise;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +18,7 @@ final class Directory {
     static final long STALE_TTL_SECONDS = 1;
     static final long SERIAL = 42;
 
+    final Promise<List<InetAddress>> lookup = Promise.promise();
     private final Map<String, List<Registered>> services = new HashMap<>();
 
     void add(String service, String id, String address, int port, int weight) {
@@ -34,6 +37,12 @@ final class Directory {
 
     List<Registered> registered(String label) {
         return services.getOrDefault(label, List.of());
+    }
+
+    /** Hosts in {@code corp.test} get the addresses of {@link #lookup}. */
+    Replies replies(RandomGenerator random, int maxUdpBytes) {
+        OutsideHosts outside = new OutsideHosts(List.of("corp.test"), name -> lookup.future(), () -> 0);
+        return new Replies(answers(random), outside, maxUdpBytes);
     }
 
     Answers answers(RandomGenerator random) {

@@ -31,6 +31,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -66,7 +67,7 @@ final class DnsServerTest {
 
     private DnsServer server(DnsSettings asked) {
         QueryHandler queries = new QueryHandler(
-                new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES),
+                directory.replies(new SplittableRandom(1), Edns.SAFE_PAYLOAD_BYTES),
                 new Freshness(
                         replica,
                         (revision, then) -> then.run(),
@@ -149,6 +150,18 @@ final class DnsServerTest {
             assertEquals(100, whole.count(DnsSection.ANSWER));
         }
         assertEquals(1, metrics.count("truncated"));
+    }
+
+    @Test
+    void aLookupHoldsUpNoOtherQueryOfItsConnection() throws IOException {
+        directory.add("db", "a", "db.corp.test", 5432, 1);
+        try (Socket socket = connect()) {
+            socket.getOutputStream().write(Messages.framed(Messages.query("db.service.paris.ls.", DnsRecordType.A)));
+            socket.getOutputStream().write(Messages.framed(Messages.query(WEB, DnsRecordType.A)));
+            assertEquals(100, read(socket).count(DnsSection.ANSWER));
+            directory.lookup.complete(List.of(InetAddress.getLoopbackAddress()));
+            assertEquals(2, read(socket).count(DnsSection.ANSWER));
+        }
     }
 
     @Test

@@ -50,8 +50,8 @@ final class HostilePacketsTest {
     private final CountingMetrics metrics = new CountingMetrics();
     private final Freshness freshness =
             new Freshness(new ScriptedReplica(), (revision, then) -> then.run(), 1, () -> false, () -> 0, () -> 0);
-    private final QueryHandler queries = new QueryHandler(
-            new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);
+    private final QueryHandler queries =
+            new QueryHandler(directory.replies(new SplittableRandom(1), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);
     private final UdpServer server =
             new UdpServer(queries, new SourceLimit(DnsSettings.Limits.DEFAULT, 1, 0), System::nanoTime);
 

@@ -37,7 +37,7 @@ final class RepliesTest {
     private static final String WEB = "web.service.paris.ls.";
 
     private final Directory directory = new Directory();
-    private Replies replies = new Replies(directory.answers(new SplittableRandom(5)), Edns.SAFE_PAYLOAD_BYTES);
+    private Replies replies = directory.replies(new SplittableRandom(5), Edns.SAFE_PAYLOAD_BYTES);
     private String asker = "10.9.0.1";
     private final Codec codec = new Codec();
     private int bytes;
@@ -51,7 +51,7 @@ final class RepliesTest {
 
     private DnsResponse ask(DnsQuery asked, Transport transport) {
         DnsQuery query = received(asked);
-        return read(query, replies.to(query, asker, transport, Age.FRESH));
+        return read(query, replies.to(query, asker, transport, Age.FRESH).result());
     }
 
     /** A query as the server receives it. */
@@ -108,7 +108,8 @@ final class RepliesTest {
         byte[] packet = Messages.bytes(Messages.query(WEB, DnsRecordType.A));
         packet[2] = (byte) (operation << 3);
         DnsQuery query = received(packet);
-        DnsResponse response = read(query, replies.to(query, asker, Transport.UDP, Age.FRESH));
+        DnsResponse response =
+                read(query, replies.to(query, asker, Transport.UDP, Age.FRESH).result());
         assertEquals(DnsResponseCode.NOTIMP, response.code());
         assertEquals(operation, response.opCode().byteValue());
         assertEquals(Messages.ID, response.id());
@@ -227,7 +228,7 @@ final class RepliesTest {
     @Test
     void aLargeDatagramHasAllInstancesWithTheirAddresses() {
         instances(100);
-        replies = new Replies(directory.answers(new SplittableRandom(5)), 8_192);
+        replies = directory.replies(new SplittableRandom(5), 8_192);
         DnsResponse response = ask(Messages.edns(Messages.query(WEB, DnsRecordType.SRV), 8_192), Transport.UDP);
         assertFalse(response.isTruncated());
         List<String> additional = Messages.lines(response, DnsSection.ADDITIONAL);
@@ -288,7 +289,7 @@ final class RepliesTest {
                 .appendBytes(new byte[] {0, 1, 0, 1})
                 .getBytes();
         DnsQuery query = received(packet);
-        Replies.Reply reply = replies.to(query, asker, Transport.UDP, Age.FRESH);
+        Replies.Reply reply = replies.to(query, asker, Transport.UDP, Age.FRESH).result();
         assertEquals(DnsResponseCode.valueOf(expected.equals("REFUSED") ? 5 : 3).intValue(), reply.code(), what);
         byte[] message = codec.datagram(reply.message()).getBytes();
         query.release();

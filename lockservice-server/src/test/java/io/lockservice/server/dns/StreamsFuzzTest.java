@@ -33,7 +33,7 @@ class StreamsFuzzTest {
                 new Freshness(new ScriptedReplica(), (revision, then) -> then.run(), 1, () -> false, () -> 0, () -> 0);
         freshness.tick();
         QueryHandler queries = new QueryHandler(
-                new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);
+                directory.replies(new SplittableRandom(1), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);
         SplittableRandom random = new SplittableRandom(203);
         List<byte[]> examples = Stream.generate(
                         () -> framed(HostilePacketsTest.valid(random), HostilePacketsTest.valid(random)))

@@ -42,12 +42,16 @@ final class DnsContractTest extends ContractTest {
         assertTrue(status == 200 || status == 201, service + "/" + id + ": " + status);
     }
 
+    private static List<String> jdk(int replica, String name, String type) throws NamingException {
+        return recordsAt(cell.dnsPorts().get(replica - 1), name, type);
+    }
+
     /** The records as text, from the resolver of the JDK. It uses TCP if necessary. No Java objects are read. */
     @SuppressWarnings("BanJNDI")
-    private static List<String> jdk(int replica, String name, String type) throws NamingException {
+    static List<String> recordsAt(int port, String name, String type) throws NamingException {
         Properties settings = new Properties();
         settings.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
-        settings.put(Context.PROVIDER_URL, "dns://127.0.0.1:" + cell.dnsPorts().get(replica - 1));
+        settings.put(Context.PROVIDER_URL, "dns://127.0.0.1:" + port);
         settings.put("com.sun.jndi.dns.timeout.initial", "5000");
         settings.put("com.sun.jndi.dns.timeout.retries", "2");
         InitialDirContext context = new InitialDirContext(settings);
@@ -136,6 +140,13 @@ final class DnsContractTest extends ContractTest {
         register(later, "c", session, "10.1.0.3", 8080, 1);
         untilAll(later + ZONE, "A", Set.of("10.1.0.3"));
         untilAll("b." + web + ZONE, "A", Set.of());
+
+        // An alias shows no more than its target does.
+        register(later, "hidden", session, "b." + web + ZONE, 8080, 1);
+        register(later, "shown", session, "c." + later + ZONE, 8080, 1);
+        untilAll("shown." + later + ZONE, "A", Set.of("10.1.0.3"));
+        untilAll("hidden." + later + ZONE, "CNAME", Set.of("b." + web + ZONE));
+        untilAll("hidden." + later + ZONE, "A", Set.of());
     }
 
     @ParameterizedTest

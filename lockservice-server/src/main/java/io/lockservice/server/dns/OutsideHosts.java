@@ -1,0 +1,84 @@
+package io.lockservice.server.dns;
+
+import io.lockservice.server.registry.DnsLabel;
+import io.vertx.core.Future;
+import java.net.InetAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * The addresses of the instances' hosts outside the cell, as the replica's resolver gives them.
+ *
+ * <p>Threading: one event loop.
+ */
+final class OutsideHosts {
+    static final int MAX_HOSTS = 10_000;
+    static final int MAX_LOOKUPS = 100;
+    static final int MAX_WAITING_QUERIES = 1_000;
+
+    /** Short, because the failover of a managed database changes its address. The resolver has a cache of its own. */
+    static final long FOUND_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    static final long FAILED_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final Future<List<InetAddress>> UNKNOWN = Future.succeededFuture(List.of());
+
+    private final List<String> domains;
+    private final Function<String, Future<List<InetAddress>>> resolver;
+    private final LongSupplier nanoClock;
+    private final Map<String, Future<List<InetAddress>>> lookups = new LinkedHashMap<>();
+
+    /** The oldest first. */
+    private final Map<String, Known> known = new LinkedHashMap<>();
+
+    private int waitingQueries;
+
+    private record Known(List<InetAddress> addresses, long untilNanos) {}
+
+    /**
+     * Creates an empty cache.
+     *
+     * @param domains those that the replica may look up, in lower case and without a dot at the end
+     * @param resolver looks up a name that ends with a dot. Its future must complete soon, and on this loop
+     */
+    OutsideHosts(List<String> domains, Function<String, Future<List<InetAddress>>> resolver, LongSupplier nanoClock) {
+        this.domains = domains.stream().map(each -> each + ".").toList();
+        this.resolver = resolver;
+        this.nanoClock = nanoClock;
+    }
+
+    /** The addresses of a host whose name ends with a dot. Empty if its domain is not allowed, the lookup fails, or a limit is reached. */
+    Future<List<InetAddress>> addressesOf(String host) {
+        String name = DnsLabel.fold(host);
+        if (domains.stream().noneMatch(each -> Zones.isWithin(name, each))) {
+            return UNKNOWN;
+        }
+        Known last = known.get(name);
+        if (last != null && nanoClock.getAsLong() - last.untilNanos < 0) {
+            return Future.succeededFuture(last.addresses);
+        }
+        Future<List<InetAddress>> open = lookups.get(name);
+        if (waitingQueries >= MAX_WAITING_QUERIES || (open == null && lookups.size() >= MAX_LOOKUPS)) {
+            return UNKNOWN;
+        }
+        waitingQueries++;
+        return (open == null ? lookUp(name) : open).andThen(found -> waitingQueries--);
+    }
+
+    private Future<List<InetAddress>> lookUp(String name) {
+        Future<List<InetAddress>> lookup = resolver.apply(name).otherwise(List.of());
+        lookups.put(name, lookup);
+        return lookup.onSuccess(found -> {
+            lookups.remove(name);
+            known.remove(name);
+            if (known.size() >= MAX_HOSTS) {
+                known.remove(known.keySet().iterator().next());
+            }
+            known.put(name, new Known(found, nanoClock.getAsLong() + (found.isEmpty() ? FAILED_NANOS : FOUND_NANOS)));
+        });
+    }
+}
