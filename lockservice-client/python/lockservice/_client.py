@@ -258,9 +258,9 @@ class Client:
         """Ends all locks, candidacies, registrations and watches.
 
         The work of a `with` or an `elect` is told as at a loss. It keeps its lock, and can read and write, until it
-        ends or the timeout is over. Until it has seen the stop, it can also take further locks. This call waits for
-        that work, unless its own thread runs some. It does not wait for the work under a lock from `acquire`, so stop
-        that first.
+        ends or the timeout is over. For half that time it can also take further locks, until it has seen the stop. This
+        call waits for that work, unless its own thread runs some. It does not wait for the work under a lock from
+        `acquire`, so stop that first.
         """
         self._sessions.close()
 

@@ -136,7 +136,10 @@ class Candidacy:
                     await asyncio.wait([work])
                 except asyncio.CancelledError:
                     is_cancelled = await term.stop(work)
-                    if term.failure:
+                    if not is_cancelled and isinstance(term.failure, Exception):
+                        # The work has taken the stop for a loss. The caller expects its own cancellation.
+                        log.warning("the former leader of %s has failed", self._name, exc_info=term.failure)
+                    elif term.failure:
                         raise term.failure from term.failure.__cause__
                     if not is_cancelled:
                         raise

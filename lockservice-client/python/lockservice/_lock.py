@@ -167,7 +167,7 @@ class Lock:
         session._is_queued = False
         session._rely(self._is_over)
         self.token, self.sequencer = response.json()["token"], response.json()["sequencer"]
-        session._lock_name, session._is_leader = self.name, self._is_candidate
+        session._lock_name = self.name
         session._worker, session._sequencer = self._worker, self.sequencer
         # A close that has not seen the worker releases the lock.
         self._check_wanted()

@@ -82,10 +82,10 @@ class Sessions:
         if self._closing is None:
             return False
         running = [each for each in enclosing if each._worker]
-        # A leader needs the other half of the time for its last write.
+        # The work needs the other half of the time for its last write and its release.
         is_late = self._closing.elapsed() >= self.cell.timeout / 2
-        has_quit = any(each._is_told or each._is_over or (each._is_leader and is_late) for each in running)
-        return has_quit or not running or self.cell.refuses_calls
+        has_quit = any(each._is_told or each._is_over for each in running)
+        return is_late or has_quit or not running or self.cell.refuses_calls
 
     def check_open(self, enclosing: tuple[Session, ...] = ()) -> None:
         if self.refuses(enclosing):
@@ -166,11 +166,11 @@ class Sessions:
                 "End the work sooner, or raise the client's timeout",
                 ", ".join(unfinished),
             )
-        # If the work has not stopped, its lease runs out.
+        # If the work has not stopped, its leases run out.
         for each in self._own():
-            if not each._worker:
+            if not each._guards_work():
                 each._close(0)
-        wait(max(BRIEF_SECONDS, cell.timeout - started.elapsed()), lambda each: each._worker is None)
+        wait(max(BRIEF_SECONDS, cell.timeout - started.elapsed()), lambda each: not each._guards_work())
         cell.stop()
 
 
@@ -204,8 +204,7 @@ class Session:
         self._sequencer: str | None = None
         self._block: Block | None = None
         self._lock_name = ""
-        self._is_leader = False
-        # The blocks inside which it waits for its lock.
+        # The blocks inside which it waits for its lock, or holds it without a block of its own.
         self._enclosing = enclosing
         # Whether its candidacy has ended, and whether the program has ever asked about its lease.
         self._is_dismissed = False
@@ -233,6 +232,12 @@ class Session:
     def _end_block(self) -> None:
         """A thread that lives on must not keep the session and its client from the garbage collector."""
         _enclosing.set(tuple(each for each in _enclosing.get() if each is not self))
+
+    def _guards_work(self) -> bool:
+        """Whether work runs under its lock, or has taken that lock and still runs."""
+        return (
+            self._is_relied_on and not self._closing.locked() and any(each._worker for each in (self, *self._enclosing))
+        )
 
     def _must_stop(self) -> bool:
         return self._is_dismissed or self._client.is_closing()

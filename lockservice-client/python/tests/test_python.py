@@ -240,7 +240,7 @@ class PythonTest(CellTest):
                 for task in asyncio.all_tasks() - {asyncio.current_task()}:
                     task.cancel()
                 try:
-                    await held.lost()
+                    await asyncio.Event().wait()
                 finally:
                     raise TimeoutError
 
@@ -271,6 +271,15 @@ class PythonTest(CellTest):
             return asyncio.to_thread(self.client.write, self.name + "-file", "", sequencer=held.sequencer)
 
         self.assertTrue(self.cancel_leader(self.client, write))
+
+    def test_a_cancelled_election_only_logs_the_error_of_a_leader_that_quits(self) -> None:
+        async def fail(held: lockservice.Lock) -> None:
+            await held.lost()
+            raise RuntimeError("lost leadership")
+
+        with self.assertLogs("lockservice", "WARNING") as logs:
+            self.cancel_leader(self.client, fail)
+        self.assertIn("lost leadership", logs.output[0])
 
     def test_a_step_is_cancelled_after_half_the_timeout_and_at_a_loss(self) -> None:
         async def lose(held: lockservice.Lock) -> None:
@@ -306,6 +315,15 @@ class PythonTest(CellTest):
         with self.client.lock(self.name + "-taken"), lockservice.Client(lease=600, timeout=6) as client:
             client.elect(self.name, lead)
         self.assertEqual("last", self.client.read(self.name + "-file").text)
+
+    def test_work_that_outlasts_a_close_keeps_the_locks_that_it_has_taken(self) -> None:
+        client = lockservice.Client(lease=600, timeout=3)
+        client.lock(self.name + "-outside").acquire()
+        with ThreadPoolExecutor(1) as threads, client.lock(self.name), self.assertLogs("lockservice"):
+            client.lock(self.name + "-inside").acquire()
+            threads.submit(client.close).result()
+        self.assertIsNotNone(self.client.leader(self.name + "-inside"))
+        self.assertIsNone(self.client.leader(self.name + "-outside"))
 
     def test_a_cancellation_inside_the_work_ends_no_candidacy(self) -> None:
         async def lead(held: lockservice.Lock) -> None:
