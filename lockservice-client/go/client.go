@@ -26,6 +26,9 @@ type Client struct {
 	ctx     context.Context
 	stop    context.CancelFunc
 	closing sync.Once
+	// sparing ends when Close no longer spares the waits of a step.
+	sparing     context.Context
+	stopSparing context.CancelFunc
 	// sessions has each *Session that the cell may still have.
 	sessions sync.Map
 	// waiting counts the sessions outside a queue whose keep-alive waits at the cell.
@@ -41,6 +44,7 @@ func New(options Options) (*Client, error) {
 	}
 	c := &Client{cell: newCell(options)}
 	c.ctx, c.stop = context.WithCancel(context.Background())
+	c.sparing, c.stopSparing = context.WithCancel(c.cell.serving)
 	c.inUse = &struct{ *members }{c.cell.members}
 	runtime.SetFinalizer(c.inUse, func(dropped *struct{ *members }) { dropped.stopFollowing() })
 	return c, nil
@@ -58,8 +62,8 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 // Close ends all locks, candidacies, registrations and watches, and waits for that up to the timeout.
 //
 // The work of WithLock or Elect is told as at a loss. It keeps its lock, and can read and write with another context,
-// until it returns. With [Lock.StepContext] it can also take further locks. It must not wait for Close. Close does not
-// wait for the work under a lock from Lock or TryLock, so stop that first.
+// until it returns. With [Lock.StepContext] it can also take further locks, for half the timeout. It must not wait for
+// Close. Close does not wait for the work under a lock from Lock or TryLock, so stop that first.
 func (c *Client) Close() (err error) {
 	c.closing.Do(func() { err = c.close() })
 	return err
@@ -69,11 +73,13 @@ func (c *Client) close() error {
 	defer c.cell.stop()
 	started, timeout := time.Now(), c.cell.options.Timeout
 	c.stop()
+	// The work needs the other half of the time for its last write and its release.
+	defer time.AfterFunc(timeout/2, c.stopSparing).Stop()
 	isRefused := func(s *Session) bool { return !s.isReliedOn && s.admitted.Err() != nil }
 	for _, waiterOrInstance := range c.sessionsThat(isRefused) {
 		waiterOrInstance.abandon()
 	}
-	hasWork := func(s *Session) bool { return s.hasWork }
+	hasWork := func(s *Session) bool { return s.hasWork.Load() }
 	var working []*Session
 	// Meanwhile the work may begin further blocks.
 	for more := c.sessionsThat(hasWork); len(more) > 0 && since(started) < timeout; more = c.sessionsThat(hasWork) {
@@ -87,15 +93,16 @@ func (c *Client) close() error {
 		c.cell.options.Logf("lockservice: the client closes, but the work under %s has not ended; "+
 			"its lock stays until the lease ends. End the work sooner, or raise the client's Timeout", each.lockName)
 	}
-	// If the work has not stopped, its lease runs out.
-	idle := c.sessionsThat(func(s *Session) bool { return !s.hasWork })
+	// If the work has not stopped, its leases run out.
+	idle := c.sessionsThat(func(s *Session) bool { return !s.guardsWork() })
 	for _, each := range idle {
 		each.abandon()
 	}
 	deleted := func(s *Session) chan struct{} { return s.deleted }
 	awaitAll(idle, brief, deleted)
 	// A lost session is about to expire anyway.
-	awaitAll(c.sessionsThat(func(s *Session) bool { return !s.hasWork && s.loss == "" }), timeout-since(started), deleted)
+	isReleased := func(s *Session) bool { return !s.guardsWork() && s.loss == "" }
+	awaitAll(c.sessionsThat(isReleased), timeout-since(started), deleted)
 	for _, each := range append(working, idle...) {
 		if !each.isDeleted() {
 			return ErrOutcomeUnknown.because(fmt.Errorf("session %s stays until its lease ends", each.ID))
@@ -110,9 +117,24 @@ type stepKey struct{}
 // admission returns a context that ends when Close refuses a wait with ctx. Close spares the waits of a step.
 func (c *Client) admission(ctx context.Context) context.Context {
 	if ctx.Value(stepKey{}) == c {
-		return c.cell.serving
+		return c.sparing
 	}
 	return c.ctx
+}
+
+// holdKey marks the contexts of a lock and of its work. Its value is the lock's session.
+type holdKey struct{}
+
+// enclosing returns the sessions of this client whose work has made a call with ctx, and still runs.
+func (c *Client) enclosing(ctx context.Context) (found []*Session) {
+	if inner, ok := ctx.Value(holdKey{}).(*Session); ok && inner.client == c {
+		for _, each := range append([]*Session{inner}, inner.enclosing...) {
+			if each.hasWork.Load() {
+				found = append(found, each)
+			}
+		}
+	}
+	return found
 }
 
 func (c *Client) sessionsThat(match func(*Session) bool) (found []*Session) {

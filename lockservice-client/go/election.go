@@ -89,7 +89,11 @@ func (c *Client) serveTerm(
 		go func() {
 			<-working.Done()
 			// The other half of the time is for the last write.
-			sleep(lock.StepContext(), c.cell.options.Timeout/2)
+			if c.ctx.Err() == nil {
+				sleep(lock.StepContext(), c.cell.options.Timeout/2)
+			} else {
+				<-c.sparing.Done()
+			}
 			lock.session.endStep()
 		}()
 		return lead(working, lock)

@@ -85,7 +85,7 @@ func (l *Lock) Context() context.Context {
 
 // StepContext is for a step that an orderly stop should not cut short. It is cancelled at once when the lock may be
 // lost, or is released. After a stop it lasts for half the client's timeout in [Client.Elect], and otherwise until
-// [Client.Close] stops waiting. Until then, a call with it can take further locks.
+// [Client.Close] stops waiting. For half the timeout of Close, a call with it can take further locks.
 func (l *Lock) StepContext() context.Context {
 	return l.session.step
 }
@@ -106,7 +106,7 @@ func (l *Lock) Release(ctx context.Context) error {
 }
 
 func (l *Lock) run(ctx context.Context, work func(context.Context, *Lock) error) error {
-	working, cancel := either(ctx, l.Context())
+	working, cancel := either(context.WithValue(ctx, holdKey{}, l.session), l.Context())
 	defer cancel()
 	return work(working, l)
 }

@@ -34,8 +34,12 @@ type Session struct {
 	// step ends with kept, or earlier if a leader has had its time to stop.
 	step    context.Context
 	endStep context.CancelFunc
+	// hasWork says that work runs under its lock, and closes it when it has stopped.
+	hasWork atomic.Bool
 	// lockName is set before hasWork.
 	lockName string
+	// enclosing has the sessions of the work that has taken its lock. It is set before isReliedOn.
+	enclosing []*Session
 	// kept ends with the keep-alives. ctx also ends with the client, which tells the work to stop.
 	kept, ctx          context.Context
 	end                context.CancelFunc
@@ -52,8 +56,6 @@ type Session struct {
 	trusted time.Duration
 	// Until a program relies on the lease, the session outlasts any outage that the cell forgives.
 	isReliedOn bool
-	// hasWork says that work runs under its lock, and closes it when it has stopped.
-	hasWork bool
 	// loss is why it has ended, unless the program has closed it.
 	loss string
 	// logLoss is replaced by a leader, which has its own line.
@@ -125,8 +127,8 @@ func (c *Client) openInCell(admitted context.Context, name string, limit time.Ti
 	}
 	s := &Session{ID: opened.Session, client: c, abandoned: make(chan struct{}), deleted: make(chan struct{})}
 	s.renewed, s.granted, s.queued = make(chan struct{}, 1), make(chan struct{}, 1), make(chan struct{}, 1)
-	kept, stopKeeping := context.WithCancel(c.cell.serving)
-	told, tell := context.WithCancel(c.ctx)
+	kept, stopKeeping := context.WithCancel(context.WithValue(c.cell.serving, holdKey{}, s))
+	told, tell := context.WithCancel(context.WithValue(c.ctx, holdKey{}, s))
 	s.kept, s.ctx, s.end = kept, told, func() {
 		s.hasEnded.Store(true)
 		stopKeeping()
@@ -206,7 +208,8 @@ func (s *Session) rely(ctx context.Context, hasWork bool, limit time.Time) error
 		}
 	}
 	s.mutex.Lock()
-	s.isReliedOn, s.hasWork = true, hasWork
+	s.isReliedOn = true
+	s.hasWork.Store(hasWork)
 	s.mutex.Unlock()
 	if s.admitted.Err() != nil {
 		// Close may have released the lock.
@@ -219,6 +222,18 @@ func (s *Session) rely(ctx context.Context, hasWork bool, limit time.Time) error
 		}
 	}()
 	return nil
+}
+
+// guardsWork says whether work runs under its lock, or has taken that lock and still runs. It needs the mutex.
+func (s *Session) guardsWork() bool {
+	if s.isReliedOn && !s.hasEnded.Load() {
+		for _, each := range s.enclosing {
+			if each.hasWork.Load() {
+				return true
+			}
+		}
+	}
+	return s.hasWork.Load()
 }
 
 // Do is like [Client.Do], in this session.
@@ -378,9 +393,7 @@ func (s *Session) isDeleted() bool {
 // abandon closes the session in the background.
 func (s *Session) abandon() {
 	s.end()
-	s.mutex.Lock()
-	s.hasWork = false
-	s.mutex.Unlock()
+	s.hasWork.Store(false)
 	s.closing.Do(func() {
 		close(s.abandoned)
 		go s.delete()

@@ -100,7 +100,7 @@ func (w *wait) ask(ctx context.Context) (_ *Lock, err error) {
 			if err := response.JSON(lock); err != nil {
 				return nil, err
 			}
-			s.lockName = w.name
+			s.lockName, s.enclosing = w.name, w.client.enclosing(ctx)
 			return lock, s.rely(ctx, w.how >= works, w.put.limit)
 		}
 		notify(s.queued)
@@ -135,7 +135,8 @@ func (w *wait) leave() {
 
 // failure makes the caller's error from the last one.
 func (w *wait) failure(ctx context.Context, err error) error {
-	if ctx.Err() == nil && w.admitted.Err() != nil {
+	// Close ends the step of a leader together with its wait.
+	if w.admitted.Err() != nil && (ctx.Err() == nil || w.admitted == w.client.sparing) {
 		return ErrClosed
 	}
 	isUnanswered := err == context.DeadlineExceeded && !w.isTaken && w.how != campaigns

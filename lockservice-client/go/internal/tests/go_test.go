@@ -73,16 +73,41 @@ func TestALeaderFinishesItsStepButALossCancelsThatAtOnce(t *testing.T) {
 
 func TestACloseEndsTheStepOfALeaderInTimeForItsLastWrite(t *testing.T) {
 	observer, name := connect(t)
+	_, err := observer.Lock(background, name+"-taken")
+	expect(t, err, nil)
 	client, err := lockservice.New(lockservice.Options{Lease: 10 * time.Minute, Timeout: 6 * time.Second})
 	expect(t, err, nil)
 	expect(t, client.Elect(background, name, func(_ context.Context, lock *lockservice.Lock) error {
 		go client.Close()
+		_, err := client.Lock(lock.StepContext(), name+"-taken")
+		expect(t, err, lockservice.ErrClosed)
 		<-lock.StepContext().Done()
-		_, err := client.Write(background, name+"-file", nil, lockservice.FencedBy(lock.Sequencer))
+		_, err = client.Write(background, name+"-file", nil, lockservice.FencedBy(lock.Sequencer))
 		return err
 	}), lockservice.ErrClosed)
 	_, err = observer.Read(background, name+"-file")
 	expect(t, err, nil)
+}
+
+func TestWorkThatOutlastsACloseKeepsTheLocksThatItHasTaken(t *testing.T) {
+	observer, name := connect(t)
+	client, err := lockservice.New(lockservice.Options{Lease: 10 * time.Minute, Timeout: 3 * time.Second})
+	expect(t, err, nil)
+	expect(t, client.WithLock(background, name, func(ctx context.Context, lock *lockservice.Lock) error {
+		contexts := map[string]context.Context{"-outside": background, "-work": ctx, "-step": lock.StepContext()}
+		for leaf, each := range contexts {
+			_, err := client.Lock(each, name+leaf)
+			expect(t, err, nil)
+		}
+		expect(t, client.Close(), lockservice.ErrOutcomeUnknown)
+		for leaf := range contexts {
+			holder, err := observer.Leader(background, name+leaf)
+			if err != nil || (holder == nil) != (leaf == "-outside") {
+				t.Errorf("the lock %s has the holder %v: %v", leaf, holder, err)
+			}
+		}
+		return nil
+	}), nil)
 }
 
 func TestAWriteHasOneFence(t *testing.T) {
