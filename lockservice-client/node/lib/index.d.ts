@@ -202,8 +202,9 @@ export class Client {
     request(method: string, path: string, options?: RequestOptions): Promise<Reply>;
     /**
      * Ends all locks, candidacies, registrations and watches. The work of `withLock` or `elect` is told as at a loss. It keeps its
-     * lock, and can read and write, until it ends or the timeout is over. Until it has seen the stop, it can also take further locks.
-     * This call waits for that work. It does not wait for the work under a lock from `lock`, so stop that first.
+     * lock, and can read and write, until it ends or the timeout is over. For half that time it can also take further locks, until it
+     * has seen the stop. This call waits for that work. It does not wait for the work under a lock from `lock`, so stop
+     * that first.
      */
     close(): Promise<void>;
 }

@@ -46,8 +46,8 @@ class Session {
     /** Aborts when it enters a queue. */
     #queued = new AbortController();
     wasGranted = false;
-    /** Whether work under another lock waits with it. That wait closes it, and may outlast the start of a close. */
-    isInsideWork = false;
+    /** The work under other locks that has opened it. Its wait may outlast the start of a close. @type {import('./work.js').Work[]} */
+    enclosing = [];
     /** Why it has ended, unless the program has closed it. */
     loss = '';
     /** The work that runs under its lock, and closes it when it has stopped. @type {import('./work.js').Work | undefined} */

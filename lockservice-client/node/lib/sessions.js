@@ -24,6 +24,8 @@ class Sessions {
     #closing = sharedController();
     /** Aborts when the close begins. */
     closing = this.#closing.signal;
+    /** Aborts when the close no longer spares any wait. */
+    #late = sharedController();
     /** @type {Promise<void> | undefined} */
     #closed;
     /** Those that the cell may still have. @type {Set<Session>} */
@@ -39,12 +41,12 @@ class Sessions {
     /**
      * Runs `call` with a signal that also aborts when the close begins.
      * @template T @param {AbortSignal | undefined} given @param {(signal: AbortSignal) => Promise<T>} call
-     * @param {Work[]} enclosing the work around the call. The close spares the call until some of that work quits
+     * @param {Work[]} enclosing the work around the call. The close spares the call for half the timeout, unless some of that work quits
      */
     async untilClosing(given, call, enclosing = []) {
         const quit = anyOf(...(enclosing.length > 0 ? enclosing.map((each) => each.quit) : [this.closing]));
         const refused = bothOf(this.closing, quit.signal);
-        const { signal, unlink } = anyOf(given, refused.signal, this.cell.refusing);
+        const { signal, unlink } = anyOf(given, refused.signal, this.#late.signal);
         try {
             signal.throwIfAborted();
             return await call(signal);
@@ -78,9 +80,7 @@ class Sessions {
             Promise.allSettled([opening.then((unwanted) => unwanted.close(true))]);
             throw signal.reason;
         }
-        const session = await opening.catch((error) => Promise.reject(withoutEffect(error)));
-        if (this.closing.aborted) session.tell(CLOSED);
-        return session;
+        return opening.catch((error) => Promise.reject(withoutEffect(error)));
     }
 
     /**
@@ -107,7 +107,12 @@ class Sessions {
         const { timeoutMs } = this.cell.settings;
         const elapsed = stopwatch();
         this.#closing.abort(closed());
-        this.all.forEach((each) => (each.isReliedOn || each.isInsideWork ? each.tell(CLOSED) : each.close(true)));
+        for (const each of this.all) {
+            if (each.isReliedOn) each.tell(CLOSED);
+            else if (each.enclosing.length === 0) each.close(true);
+        }
+        // The work needs the other half of the time for its last write and its release.
+        pause(timeoutMs / 2, [this.cell.refusing], true).then(() => this.#late.abort(closed()));
         // Meanwhile the work may begin further blocks.
         while (this.running.size > 0 && elapsed() < timeoutMs) {
             await settled([...this.running.values()], timeoutMs - elapsed());
@@ -120,12 +125,17 @@ class Sessions {
                     "lease ends. End the work sooner, or raise the client's timeoutMs",
             );
         }
-        // If the work has not stopped, its lease runs out.
-        [...this.all].filter((each) => !each.work).forEach((each) => each.close(true));
+        // If the work has not stopped, its leases run out.
+        [...this.all].filter((each) => !this.#guardsWork(each)).forEach((each) => each.close(true));
         const releases = [...this.all].map((each) => each.deleted);
         await settled(releases, Math.max(BRIEF_MS, timeoutMs - elapsed()));
         this.cell.stop();
     }
+
+    /** Whether work runs under its lock, or has taken that lock and still runs. @param {Session} session */
+    #guardsWork({ work, isReliedOn, enclosing }) {
+        return Boolean(work) || (isReliedOn && enclosing.some((each) => this.running.has(each)));
+    }
 }
 
-module.exports = { Sessions };
+module.exports = { CLOSED, Sessions };

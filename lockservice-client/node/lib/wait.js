@@ -4,6 +4,7 @@
 const { pathOf } = require('./cell.js');
 const { backoffMs, pause, stopwatch } = require('./clock.js');
 const { hasCode, unavailable, withoutEffect } = require('./errors.js');
+const { CLOSED } = require('./sessions.js');
 const { enclosingWork } = require('./work.js');
 
 /** A call looks at its limit this often. A much longer gap shows that the program was stalled. */
@@ -49,7 +50,7 @@ function acquire(sessions, name, options, isCandidate) {
                 if (!session || session.ended.aborted) {
                     session?.close(true);
                     session = await sessions.open({ signal, leftMs });
-                    session.isInsideWork = enclosing.length > 0;
+                    session.enclosing = enclosing;
                 }
                 const asking = session;
                 asking.wasGranted = false;
@@ -59,6 +60,8 @@ function acquire(sessions, name, options, isCandidate) {
                 session.setQueued(reply.status === 202);
                 if (reply.status !== 202) {
                     await session.rely(signal, cell.answerMs() + (elapsed() < waitMs ? waitMs - elapsed() : 0));
+                    // A signal that has already aborted would never call the listeners of the new holder.
+                    if (sessions.closing.aborted) setImmediate(() => asking.tell(CLOSED));
                     return { name, session, grant: reply.json };
                 }
                 failures = 0;

@@ -66,6 +66,26 @@ test('a block that has seen the stop gets no further lock', async () => {
     });
 });
 
+test('a block that begins during a close can listen before it is told', async () => {
+    const [client, name] = [connect(), '/ls/local/node/listens'];
+    const listen = (/** @type {import('../lib/index.js').Lock} */ { signal }) => {
+        assert.equal(signal.aborted, false);
+        return once(signal, 'abort');
+    };
+    await client.withLock(name, () => {
+        client.close();
+        return client.withLock(`${name}-inner`, listen);
+    });
+});
+
+test('work that outlasts a close keeps the locks that it has taken', async () => {
+    const [client, name] = [new Client({ leaseMs: 600_000, timeoutMs: 3_000 }), '/ls/local/node/outlasts'];
+    await client.lock(`${name}-outside`);
+    await client.withLock(name, () => client.lock(`${name}-inside`).then(() => client.close()));
+    assert.notEqual(await connect().leader(`${name}-inside`), null);
+    assert.equal(await connect().leader(`${name}-outside`), null);
+});
+
 test('an aborted wait rejects with the reason, and leaves the queue', async () => {
     const [client, waiter, stop] = [connect(), connect(), new AbortController()];
     const name = '/ls/local/node/aborted';
