@@ -561,6 +561,26 @@ class LifecycleTest {
     }
 
     @Test
+    void aCloseEndsTheWaitOfABlockInTimeToReleaseItsLock() throws Exception {
+        startPrograms(LONG, SHORT_TIMEOUT.multipliedBy(2));
+        each(actor -> {
+            if (!actor.isLibrary()) {
+                return;
+            }
+            String taken = actor.name("block-inner");
+            String rival = cell.rival(taken);
+            actor.driver.send("nest", actor.name("block"), directory.toString());
+            until("it waits", () -> cell.queue(taken).size() == 2);
+
+            assertEquals("ok", actor.driver.ask("close"));
+            assertEquals("error closed", actor.driver.awaitResult("nest", 0));
+            assertEquals(List.of(), actor.driver.program.all("(has not ended)"));
+            assertEquals(List.of(), cell.queue(actor.name("block")));
+            assertEquals(List.of(rival), cell.queue(taken));
+        });
+    }
+
+    @Test
     @Row("The work outlasts the close")
     void theWorkOutlastsTheClose() throws Exception {
         startPrograms(DEFAULT_LEASE, SHORT_TIMEOUT);
