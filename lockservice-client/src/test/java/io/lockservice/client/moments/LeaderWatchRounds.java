@@ -1,5 +1,6 @@
 package io.lockservice.client.moments;
 
+import io.lockservice.UnavailableException;
 import io.lockservice.CellException;
 import io.lockservice.Leader;
 import io.lockservice.Listener;
@@ -31,9 +32,7 @@ final class LeaderWatchRounds implements Rounds {
         Service service = program.service();
         Watcher watcher = new Watcher(service);
         return program.inThread(thread -> {
-            Subscription watch = service.call(
-                    () -> service.api.watchLeader(NAME, watcher),
-                    () -> service.api.async().watchLeader(NAME, watcher));
+            Subscription watch = start(service, watcher);
             watchers.add(watcher);
             try (watch) {
                 do {
@@ -48,6 +47,17 @@ final class LeaderWatchRounds implements Rounds {
                 watcher.isClosed = true;
             }
         });
+    }
+
+    private Subscription start(Service service, Watcher watcher) throws InterruptedException {
+        try {
+            return service.call(
+                    () -> service.api.watchLeader(NAME, watcher),
+                    () -> service.api.async().watchLeader(NAME, watcher));
+        } catch (UnavailableException outage) {
+            world.story.expect(!service.startsInBackground, () -> "an outage has ended the start of a watch");
+            throw outage;
+        }
     }
 
     /** Most terms are so short that they end while a watch asks who leads. */
@@ -73,6 +83,9 @@ final class LeaderWatchRounds implements Rounds {
                 .map(holder -> new Leader(holder.client(), holder.note(), holder.token()));
         for (Watcher each : watchers) {
             world.story.expect(
+                    each.service.isClosing() || each.hasStarted,
+                    () -> "a watch of " + each.service.program.name + " never starts");
+            world.story.expect(
                     each.service.isClosing() || each.shown.equals(leader),
                     () -> "a watch of " + each.service.program.name + " shows " + each.shown + " instead of " + leader);
         }
@@ -82,6 +95,7 @@ final class LeaderWatchRounds implements Rounds {
         private final Service service;
         private Optional<Leader> shown = Optional.empty();
         private long newestToken;
+        private boolean hasStarted;
         private boolean isClosed;
 
         Watcher(Service service) {
@@ -92,6 +106,7 @@ final class LeaderWatchRounds implements Rounds {
         public void changed(Optional<Leader> leader) {
             world.story.tell(service.program.name, "sees " + leader);
             world.story.expect(!isClosed, () -> "a closed watch shows " + leader);
+            hasStarted = true;
             shown = leader;
             leader.ifPresent(next -> {
                 world.story.expect(next.token() > newestToken, () -> "a watch goes back to " + next);

@@ -24,6 +24,7 @@ final class Service {
 
     final Program program;
     final LockService api;
+    final boolean startsInBackground;
 
     private final Story story;
     private final List<Hold> holds = new ArrayList<>();
@@ -43,7 +44,8 @@ final class Service {
     Service(Program program) {
         this.program = program;
         this.story = program.world.story;
-        this.api = LockServices.over(program.client, program.options);
+        this.startsInBackground = !program.name.startsWith(World.PROGRAMS.get(0));
+        this.api = LockServices.over(program.client, program.options, "", startsInBackground);
     }
 
     /** Makes a call in one of its two forms. An interrupt cancels either. */

@@ -80,8 +80,8 @@ enum ServiceMutant {
             "too many at once"),
     A_CLOSE_RELEASES_UNDER_WORK(
             "service/ClientHold",
-            "if (isLeaderExiting() ||",
-            "if (true ||",
+            "Closing.waitsForClose(thread, closer)",
+            "true",
             Recipe.SERVICE_LOCK,
             Kind.CLOSED_CLIENT,
             "but the cell does not|too many at once"),
@@ -141,6 +141,13 @@ enum ServiceMutant {
             Recipe.SERVICE_LEADER_WATCH,
             Kind.LATE_ANSWER,
             "shows .* instead of"),
+    A_START_IS_NOT_REPEATED(
+            "service/Changes",
+            "repeatUnlessStarted(startSource.get(), startSource, number + 1);",
+            "",
+            Recipe.SERVICE_LEADER_WATCH,
+            Kind.NO_CONNECTION,
+            "never starts"),
     TWO_CALLS_OF_A_LISTENER_RACE(
             "service/Changes", "isCalling || ", "", Recipe.SERVICE_LEADER_WATCH, Kind.PAUSE, "a watch goes back"),
     A_CLOSED_WATCH_GOES_ON(
