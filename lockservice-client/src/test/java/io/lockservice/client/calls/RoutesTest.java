@@ -245,7 +245,7 @@ final class RoutesTest {
         JsonNode schema = resolved(reference);
         return Stream.concat(
                 Stream.of(schema),
-                Stream.of("allOf", "oneOf")
+                Stream.of("allOf", "anyOf", "oneOf")
                         .flatMap(each -> schema.path(each).valueStream())
                         .flatMap(RoutesTest::parts));
     }

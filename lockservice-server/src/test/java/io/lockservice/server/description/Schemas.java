@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 final class Schemas {
     private static final SchemaRegistry REGISTRY =
             SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_2020_12);
-    private static final List<String> COMBINED = List.of("allOf", "oneOf");
+    private static final List<String> COMBINED = List.of("allOf", "anyOf", "oneOf");
 
     private Schemas() {}
 

@@ -1,6 +1,7 @@
 package io.lockservice.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.lockservice.api.ProblemCode;
 import io.lockservice.server.description.Description;
@@ -77,6 +78,19 @@ final class OpenApiTest {
         assertEquals(200, response.status());
         assertEquals("application/yaml", response.header("Content-Type"));
         assertEquals("openapi: 3.1.0", response.text().lines().findFirst().orElse(""));
+    }
+
+    /** A generated client in Go sends each default, but the server refuses a parameter that does not go with the others. */
+    @Test
+    void noParameterHasADefault() {
+        for (Operation operation : operations()) {
+            for (JsonObject parameter : operation.parameters()) {
+                assertFalse(
+                        parameter.getJsonObject("schema").containsKey("default"),
+                        () -> operation + ": give the default of " + parameter.getString("name")
+                                + " in its description");
+            }
+        }
     }
 
     @Test

@@ -300,12 +300,8 @@ public final class Exchange {
 
     /** Reads a JSON object that must be there, because a caller that has lost its input would not want what no fields mean. */
     public void withRequiredJson(Consumer<JsonFields> next) {
-        withJson(fields -> {
-            if (body.length == 0) {
-                throw new ProblemException(Problem.badField("body", "the body is empty; send a JSON object"));
-            }
-            next.accept(fields);
-        });
+        RequestHeaders.requireJson(transport.headers());
+        withContent(server.maxBodyBytes(), bytes -> next.accept(JsonFields.parseRequired(bytes)));
     }
 
     /** Reads the content of the file {@code name}, of any media type. */

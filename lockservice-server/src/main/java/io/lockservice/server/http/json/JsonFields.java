@@ -28,9 +28,25 @@ public final class JsonFields {
         this.path = path;
     }
 
-    /** Parses a body. An empty body counts as an object without fields. */
+    /** Parses a body. A missing one counts as an object without fields. */
     public static JsonFields parse(byte[] body) {
-        return new JsonFields(body.length == 0 ? Map.of() : JsonSyntax.object(body), "");
+        Map<String, Object> fields = fieldsOf(body);
+        return new JsonFields(fields == null ? Map.of() : fields, "");
+    }
+
+    /** Parses a body, and refuses a missing one. */
+    public static JsonFields parseRequired(byte[] body) {
+        Map<String, Object> fields = fieldsOf(body);
+        if (fields == null) {
+            throw new ProblemException(Problem.badField(
+                    "body", "the body is " + (body.length == 0 ? "empty" : "null") + "; send a JSON object"));
+        }
+        return new JsonFields(fields, "");
+    }
+
+    /** Returns null if the body is missing. Generated clients in Go send {@code null} for that. */
+    private static @Nullable Map<String, Object> fieldsOf(byte[] body) {
+        return body.length == 0 ? null : JsonSyntax.object(body);
     }
 
     /** Text of at most {@code maxChars} characters, or null if the field is missing. */

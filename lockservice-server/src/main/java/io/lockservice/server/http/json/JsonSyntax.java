@@ -58,14 +58,15 @@ final class JsonSyntax {
         }
     }
 
-    /** Parses the object in {@code body}. Throws a bad request for the field {@code body}, or for a repeated field. */
-    static Map<String, Object> object(byte[] body) {
+    /** Parses the object in {@code body}, or {@code null}. Throws a bad request for the field {@code body}, or for a repeated field. */
+    static @Nullable Map<String, Object> object(byte[] body) {
         String text = text(body);
         try (JsonParser parser = FACTORY.createParser(text)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
+            JsonToken first = parser.nextToken();
+            if (first != JsonToken.START_OBJECT && first != JsonToken.VALUE_NULL) {
                 throw bad("the body must be one JSON object");
             }
-            Map<String, Object> fields = object(parser, null);
+            Map<String, Object> fields = first == JsonToken.VALUE_NULL ? null : object(parser, null);
             if (parser.nextToken() != null) {
                 throw bad("the body must be one JSON object with nothing after it");
             }

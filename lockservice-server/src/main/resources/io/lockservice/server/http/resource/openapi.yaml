@@ -9,8 +9,9 @@ info:
     - **Names** are `/ls/<cell>/<component>/...`, where `local` stands for the cell that answers. In a path a whole name is one
       parameter, with each slash as `%2F`: generated clients do that. `/v1/locks/ls/local/app/leader` means the same.
       `.`, `..`, `//` and a final slash are refused, and so is `%2F` for only some of the slashes.
-    - **Nothing is silently ignored**: unknown or repeated parameters and fields are refused. `null` counts as a missing field.
-      Numbers and booleans may be in quotes. A JSON body needs `application/json` or no type.
+    - **Nothing is silently ignored**: unknown or repeated parameters and fields are refused. `null` counts as a missing field
+      or a missing JSON body. Numbers and booleans may be in quotes. A JSON body needs `application/json` or no type.
+    - **A missing boolean parameter** is false.
     - **Every refusal** is a `Problem`. Decide by its `code`.
     - **`HEAD`** works wherever `GET` does, except for events and channels. `OPTIONS` lists the methods.
     - **The id of the cell**: any request can have the header `Lockservice-Cell-Id` of an earlier reply. Another cell refuses it with
@@ -174,7 +175,7 @@ paths:
         - name: afterMs
           in: query
           description: ends the session after this time instead of now
-          schema: {type: integer, format: int64, minimum: 0, maximum: 86400000, default: 0}
+          schema: {type: integer, format: int64, minimum: 0, maximum: 86400000}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
         - $ref: '#/components/parameters/Reason'
@@ -228,7 +229,7 @@ paths:
         - name: contended
           in: query
           description: only locks that have a queue or a lock-delay, or have refused somebody in the last ten minutes
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - $ref: '#/components/parameters/Entries'
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/After'
@@ -354,7 +355,7 @@ paths:
         - name: force
           in: query
           description: takes the lock from its holders. Needs no session. For operators, and principals that the lock's ACL for `change` names
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - name: token
           in: query
           description: >-
@@ -438,14 +439,14 @@ paths:
         - name: parents
           in: query
           description: creates missing directories
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
           example: true
         - name: ephemeral
           in: query
           description: >-
             a new file is deleted when the session ends. The session takes over the ephemeral file of another session of its principal. That
             of another principal is refused with `node-exists`. A permanent file stays permanent
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - name: If-Match
           in: header
           description: '`*`: write only if the file exists. An entity tag: write only if this is still its version'
@@ -586,17 +587,17 @@ paths:
         - name: content
           in: query
           description: adds the content of a file, or with `descendants` of each file
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - name: children
           in: query
           description: lists the children of a directory
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - name: descendants
           in: query
           description: >-
             lists the nodes at any depth below, in name order. It cannot be used with `children` or `cache`. A page looks at 5,000 nodes
             at most
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - name: contains
           in: query
           description: with `descendants`, keeps the nodes whose name has this text below `name`, in any case
@@ -621,7 +622,7 @@ paths:
             application/json:
               schema:
                 title: NodeOrChildren
-                oneOf:
+                anyOf:
                   - $ref: '#/components/schemas/Node'
                   - $ref: '#/components/schemas/Children'
                   - $ref: '#/components/schemas/Descendants'
@@ -638,7 +639,7 @@ paths:
         - name: recursive
           in: query
           description: also deletes everything below
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -674,7 +675,7 @@ paths:
         - name: recursive
           in: query
           description: also sets all nodes below it, except those under a rule of their own
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
@@ -728,7 +729,7 @@ paths:
             application/json:
               schema:
                 title: AclsOrRights
-                oneOf:
+                anyOf:
                   - $ref: '#/components/schemas/Acls'
                   - $ref: '#/components/schemas/Rights'
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
@@ -980,7 +981,7 @@ paths:
         - name: deleted
           in: query
           description: lists only the deletions of files that are still missing
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/After'
         - $ref: '#/components/parameters/Consistency'
@@ -1253,7 +1254,7 @@ paths:
         - name: recursive
           in: query
           description: includes everything below
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - name: since
           in: query
           description: starts after this revision. Without it the events start now
@@ -1266,11 +1267,11 @@ paths:
         - name: content
           in: query
           description: only for polls. Adds the content to the event of each file's latest write
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - name: push
           in: query
           description: only for polls. On a channel, events come as interim replies with the status 102 until the wait ends
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - $ref: '#/components/parameters/LastEventId'
         - $ref: '#/components/parameters/Timeout'
       responses:
@@ -1360,15 +1361,15 @@ paths:
             With `since`, the reply has `changed` and `removed` in place of `instances`, if the replica knows all changes since then. A
             stream begins with an event `instances`, and later ones may have the type `changes`. An instance that no longer matches `tag`
             or `status` counts as removed. If a reply has `instances`, replace your whole list.
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - name: since
           in: query
           description: the `revision` that you have
           schema: {type: integer, format: int64, minimum: 0}
         - name: waitMs
           in: query
-          description: waits for a change after `since` for at most this time
-          schema: {type: integer, format: int64, minimum: 0, maximum: 60000, default: 0}
+          description: waits for a change after `since` for at most this time; 0 if it is missing
+          schema: {type: integer, format: int64, minimum: 0, maximum: 60000}
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxStale'
         - $ref: '#/components/parameters/LastEventId'
@@ -1751,7 +1752,7 @@ paths:
         - name: force
           in: query
           description: removes the replica even if the others might have no majority
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
         - $ref: '#/components/parameters/Reason'
       responses:
         '202': {$ref: '#/components/responses/CellChanged'}
@@ -1815,8 +1816,8 @@ paths:
           schema: {type: string, minLength: 1}
         - name: users
           in: query
-          description: how many of the largest users to show for each quota
-          schema: {type: integer, minimum: 1, maximum: 100, default: 10}
+          description: how many of the largest users to show for each quota; 10 if it is missing
+          schema: {type: integer, minimum: 1, maximum: 100}
       responses:
         '200':
           description: The quotas and shared limits.
@@ -1845,7 +1846,7 @@ paths:
         - name: entryPoints
           in: query
           description: Also list the names at which you can begin to look around.
-          schema: {type: boolean, default: false}
+          schema: {type: boolean}
       responses:
         '200':
           description: The principal of the caller.
@@ -2136,8 +2137,9 @@ components:
     Status:
       name: status
       in: query
-      description: only instances with this status. With `any`, a list also has the services that have lost their last instance lately
-      schema: {type: string, enum: [up, down, draining, any], default: up}
+      description: >-
+        only instances with this status; `up` if it is missing. With `any`, a list also has the services that have lost their last instance lately
+      schema: {type: string, enum: [up, down, draining, any]}
     DiscoveredNames:
       name: names
       in: query
@@ -2167,8 +2169,8 @@ components:
     Limit:
       name: limit
       in: query
-      description: the size of a page. A page also ends at about 1 MiB
-      schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}
+      description: the size of a page; 1000 if it is missing. A page also ends at about 1 MiB
+      schema: {type: integer, minimum: 1, maximum: 1000}
     After:
       name: after
       in: query
@@ -2183,8 +2185,9 @@ components:
       name: consistency
       in: query
       description: >-
+        `linearizable` if it is missing.
         With `stale` the replica answers from its own state, even without a leader. Numbers that only the leader knows are then `null`.
-      schema: {type: string, enum: [linearizable, stale], default: linearizable}
+      schema: {type: string, enum: [linearizable, stale]}
     MaxStale:
       name: maxStaleMs
       in: query
@@ -2194,7 +2197,7 @@ components:
       name: cache
       in: query
       description: asks for a reply that the session may keep until the event `invalidate`
-      schema: {type: boolean, default: false}
+      schema: {type: boolean}
     Session:
       name: Lockservice-Session
       in: header
@@ -2232,8 +2235,8 @@ components:
     Timeout:
       name: Lockservice-Timeout-Ms
       in: header
-      description: how long to wait for a leader and a reply. A `waitMs` is added
-      schema: {type: integer, format: int64, minimum: 1, maximum: 60000, default: 5000}
+      description: how long to wait for a leader and a reply; 5000 if it is missing. A `waitMs` is added
+      schema: {type: integer, format: int64, minimum: 1, maximum: 60000}
     IfMatch:
       name: If-Match
       in: header
@@ -2509,7 +2512,7 @@ components:
           uniqueItems: true
           description: changes of the node and its direct children that the session wants to be notified of
           items: {$ref: '#/components/schemas/EventType'}
-        create: {$ref: '#/components/schemas/NewNode'}
+        create: {$ref: '#/components/schemas/NodeCreation'}
         lockDelayMs:
           type: integer
           format: int64
@@ -2517,7 +2520,7 @@ components:
           maximum: 60000
           default: 0
           description: the lock-delay of locks that are acquired through the handle without one of their own
-    NewNode:
+    NodeCreation:
       type: object
       description: creates the node if it does not exist
       additionalProperties: false
@@ -2866,7 +2869,7 @@ components:
       properties:
         released:
           title: ReleasedLock
-          oneOf:
+          anyOf:
             - type: boolean
             - {type: array, description: 'with `force`: who held the lock', items: {$ref: '#/components/schemas/Holder'}}
         withdrawn: {type: boolean, description: the session was waiting}
@@ -3322,7 +3325,7 @@ components:
       properties:
         services:
           title: CountsOrInstances
-          oneOf:
+          anyOf:
             - type: array
               items: {$ref: '#/components/schemas/ServiceCount'}
             - type: object
