@@ -131,14 +131,19 @@ class ArchitectureTest {
                     "io.grpc",
                     "com.sun.net.httpserver..");
 
-    /** Released programs may have a class path without the jar of {@code LockService}. */
+    /** Released programs may have a class path without the jar of {@code LockService}. The jar of {@code lockctl} contains it. */
     @ArchTest
-    static final ArchRule THE_ENTRY_POINT = only("..client.service", "io.lockservice", "io.lockservice.spi");
+    static final ArchRule THE_ENTRY_POINT = noClasses()
+            .that()
+            .resideOutsideOfPackages("..client.service", "..client.cli.shell")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.lockservice", "io.lockservice.spi");
 
     @ArchTest
     static final ArchRule NOTHING_NEEDS_THE_ENTRY_POINT = noClasses()
             .that()
-            .resideOutsideOfPackages("..client.service", "..client.stork")
+            .resideOutsideOfPackages("..client.service", "..client.stork", "..client.cli.shell")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("..client.service");

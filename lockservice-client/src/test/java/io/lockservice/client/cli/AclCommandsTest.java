@@ -249,6 +249,15 @@ class AclCommandsTest {
     }
 
     @Test
+    void withoutCredentialsTheAdviceNamesAVariableAndAnOption() {
+        Ran ran = Ran.of(cell.urls().toArray(String[]::new), "", "ls")
+                .failed(
+                        1,
+                        "who you are; use LOCKSERVICE_BEARER_TOKEN or --bearer-token-file to send a token of this cell");
+        assertFalse(ran.err().contains("Authorization"), ran::err);
+    }
+
+    @Test
     void allSessionsOfAPrincipalAreEnded() throws Exception {
         Caller b = caller("b-api");
         String other = caller("a-web").openSession("web");

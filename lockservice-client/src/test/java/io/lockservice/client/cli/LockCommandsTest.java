@@ -131,6 +131,18 @@ class LockCommandsTest extends CommandTest {
     }
 
     @Test
+    @LockServiceTest
+    void withoutDiscoveryNoOtherReplicaIsLearned() throws Exception {
+        Path got = directory.resolve("got");
+        String follower = cell.urls()[cell.leader() % 3];
+        // The client would learn the leader soon after its first call, so the second run of the command reports.
+        String script = "echo $LOCKSERVICE_CELL >> " + got;
+        try (Running elect = start("elect", "--no-discovery", "--cell", follower, NAME, "--", "sh", "-c", script)) {
+            assertEquals(follower, elect.awaitLines(got, 2).get(1));
+        }
+    }
+
+    @Test
     void othersSeeOnlyTheNameOfTheProgram() throws Exception {
         Path begun = directory.resolve("begun");
         try (Running lock = start("lock", NAME, "--", "sh", "-c", "echo $$ > " + begun + "; sleep 600", "secret")) {

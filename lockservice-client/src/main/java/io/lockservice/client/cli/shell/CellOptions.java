@@ -1,13 +1,18 @@
 package io.lockservice.client.cli.shell;
 
+import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.internal.AccessDefaults;
 import io.lockservice.client.protocol.Checked;
+import io.lockservice.client.service.ClientProvider;
 import io.lockservice.client.transport.Address;
+import io.lockservice.spi.Setting;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,9 +20,9 @@ import picocli.CommandLine.ScopeType;
 
 /** The options of every command. Users can write them before or after the command's name. */
 public final class CellOptions {
-    static final String VARIABLE = "LOCKSERVICE_CELL";
+    static final String VARIABLE = Setting.URLS.variable();
     private static final int USUAL_SECONDS = 10;
-    private static final String ID_VARIABLE = "LOCKSERVICE_CELL_ID";
+    private static final String ID_VARIABLE = Setting.CELL_ID.variable();
 
     private static final double MOST_SECONDS = 3_600;
 
@@ -36,6 +41,12 @@ public final class CellOptions {
             scope = ScopeType.INHERIT,
             description = "uses only the cell with this id; default: the variable LOCKSERVICE_CELL_ID")
     private @Nullable String cellId;
+
+    @Option(
+            names = "--no-discovery",
+            scope = ScopeType.INHERIT,
+            description = "keeps to the given addresses, and learns no other replicas; for a proxy or a tunnel")
+    private boolean noDiscovery;
 
     private volatile Supplier<String> learnedCellId = () -> "";
 
@@ -62,6 +73,17 @@ public final class CellOptions {
     /** Returns the options about certificates and tokens. */
     IdentityOptions identity() {
         return identity;
+    }
+
+    /** Returns the options of a client with the user's credentials. The code of all Java programs makes them, so that the rules are the same. */
+    ClientOptions forClient(List<Address> addresses, Console console) {
+        Map<Setting, String> settings = identity.settings(console);
+        settings.put(Setting.URLS, addresses.stream().map(Address::toString).collect(Collectors.joining(",")));
+        // A stale read is for the replicas that the user has named.
+        settings.put(Setting.DISCOVER_REPLICAS, Boolean.toString(!noDiscovery && !stale.isGiven()));
+        return ClientProvider.options(
+                setting -> Optional.ofNullable(settings.get(setting)),
+                (setting, unusable) -> CommandFailure.usage(String.valueOf(unusable.getMessage())));
     }
 
     /** Returns the variables with which another {@code lockctl} reaches the same cell in the same way. */
@@ -94,10 +116,11 @@ public final class CellOptions {
         return timeoutSeconds > USUAL_SECONDS;
     }
 
-    /** Returns {@code --cell} and {@code --cell-id} as far as they were given, each after a space, for a command that the user may run next. */
+    /** Returns the given options that say how to reach the cell, each after a space, for a command that the user may run next. */
     public String cellOption() {
         return (cell == null ? "" : " --cell " + Shell.quoted(cell))
-                + (cellId == null ? "" : " --cell-id " + Shell.quoted(cellId));
+                + (cellId == null ? "" : " --cell-id " + Shell.quoted(cellId))
+                + (noDiscovery ? " --no-discovery" : "");
     }
 
     /** Returns the id that the user demands of the cell; empty for any. */

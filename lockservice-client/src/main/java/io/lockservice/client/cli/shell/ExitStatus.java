@@ -114,11 +114,22 @@ public final class ExitStatus {
             return switch (refusal.code()) {
                 case "not-empty" -> Problems.advised(refusal, "delete what is in it first, or use `lockctl rm -r`");
                 case "lock-held", "lock-delayed" -> Problems.advised(refusal, WAIT_LONGER);
+                case "unauthenticated" -> withOwnCredentials(refusal.detail());
                 default -> refusal.detail();
             };
         }
         String message = failure.getMessage();
         return failure instanceof CommandFailure && message != null ? message : failure.toString();
+    }
+
+    /** Only the cell knows which credentials it accepts. So its list stays, with the ways in which {@code lockctl} takes them. */
+    static String withOwnCredentials(String detail) {
+        return detail.replace(
+                        "send Authorization: Bearer with ",
+                        "use LOCKSERVICE_BEARER_TOKEN or --bearer-token-file to send ")
+                .replace(
+                        "connect with a client certificate",
+                        "use LOCKSERVICE_CERTIFICATE or --certificate to connect with a client certificate");
     }
 
     /** Returns one line for a cell of which no replica answers, with the reason, which may be about TLS. */

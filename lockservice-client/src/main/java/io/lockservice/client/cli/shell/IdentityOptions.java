@@ -1,12 +1,13 @@
 package io.lockservice.client.cli.shell;
 
-import io.lockservice.client.ClientOptions;
 import io.lockservice.client.credentials.BearerToken;
 import io.lockservice.client.credentials.Tls;
 import io.lockservice.client.internal.AccessDefaults;
+import io.lockservice.spi.Setting;
 import io.lockservice.text.SystemText;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -15,12 +16,6 @@ import picocli.CommandLine.ScopeType;
 
 /** The trusted CA and the credentials of {@code lockctl}: options of every command, each with an environment variable. */
 public final class IdentityOptions {
-    private static final String AUTHORITY = "LOCKSERVICE_AUTHORITY";
-    private static final String CERTIFICATE = "LOCKSERVICE_CERTIFICATE";
-    private static final String KEY = "LOCKSERVICE_KEY";
-    private static final String TOKEN_FILE = "LOCKSERVICE_BEARER_TOKEN_FILE";
-    private static final String TOKEN = "LOCKSERVICE_BEARER_TOKEN";
-
     @Option(
             names = "--authority",
             paramLabel = "FILE",
@@ -54,61 +49,62 @@ public final class IdentityOptions {
                             + " token in LOCKSERVICE_BEARER_TOKEN")
     private @Nullable Path tokenFile;
 
-    /** Sets the options of a client. */
-    ClientOptions applyTo(ClientOptions options, Console console) {
-        Path trusted = file(authority, AUTHORITY, console);
-        Path own = file(certificate, CERTIFICATE, console);
-        Path token = file(tokenFile, TOKEN_FILE, console);
-        try {
-            if (trusted != null) {
-                options.authority(trusted);
-            }
-            if (own != null) {
-                options.certificate(own, keyOf(own, console));
-            }
-            return token == null ? options.bearerToken(console.variable(TOKEN)) : options.bearerTokenFile(token);
-        } catch (IllegalArgumentException unusable) {
-            throw CommandFailure.usage(String.valueOf(unusable.getMessage()));
+    /** Returns the settings of a client. A token's file hides the token in the variable. */
+    Map<Setting, String> settings(Console console) {
+        Map<Setting, String> settings = new EnumMap<>(Setting.class);
+        files(console).forEach((setting, file) -> settings.put(setting, file.toString()));
+        String token = console.variable(Setting.BEARER_TOKEN.variable());
+        if (token != null) {
+            settings.put(Setting.BEARER_TOKEN, token);
         }
+        return settings;
     }
 
-    /** Reads the files for connections that are not the client's. They were checked by {@link #applyTo}. */
+    /** Reads the files for connections that are not the client's. They were checked when the client was made. */
     Tls tls(Console console) {
-        Path trusted = file(authority, AUTHORITY, console);
-        Path own = file(certificate, CERTIFICATE, console);
+        Path trusted = file(authority, Setting.AUTHORITY, console);
+        Path own = file(certificate, Setting.CERTIFICATE, console);
         Tls tls = trusted == null ? Tls.DEFAULT : Tls.DEFAULT.withAuthority(trusted);
         return own == null ? tls : tls.withCertificate(own, keyOf(own, console));
     }
 
     @Nullable
     Path authority(Console console) {
-        return file(authority, AUTHORITY, console);
+        return file(authority, Setting.AUTHORITY, console);
     }
 
     /** Returns the token for connections that are not the client's. */
     BearerToken token(Console console) {
-        Path file = file(tokenFile, TOKEN_FILE, console);
-        return file == null ? BearerToken.of(console.variable(TOKEN)) : BearerToken.in(file);
+        Path file = file(tokenFile, Setting.BEARER_TOKEN_FILE, console);
+        return file == null ? BearerToken.of(console.variable(Setting.BEARER_TOKEN.variable())) : BearerToken.in(file);
     }
 
     /** The variables with which another {@code lockctl} uses the same files, wherever it runs. */
     Map<String, String> environment(Console console) {
         Map<String, String> variables = new LinkedHashMap<>();
-        Path own = file(certificate, CERTIFICATE, console);
-        put(variables, AUTHORITY, file(authority, AUTHORITY, console));
-        put(variables, CERTIFICATE, own);
-        put(variables, KEY, own == null ? null : keyOf(own, console));
-        put(variables, TOKEN_FILE, file(tokenFile, TOKEN_FILE, console));
+        files(console)
+                .forEach((setting, file) ->
+                        variables.put(setting.variable(), file.toAbsolutePath().toString()));
         return variables;
     }
 
+    private Map<Setting, Path> files(Console console) {
+        Map<Setting, Path> files = new EnumMap<>(Setting.class);
+        Path own = file(certificate, Setting.CERTIFICATE, console);
+        put(files, Setting.AUTHORITY, file(authority, Setting.AUTHORITY, console));
+        put(files, Setting.CERTIFICATE, own);
+        put(files, Setting.KEY, own == null ? null : keyOf(own, console));
+        put(files, Setting.BEARER_TOKEN_FILE, file(tokenFile, Setting.BEARER_TOKEN_FILE, console));
+        return files;
+    }
+
     private Path keyOf(Path own, Console console) {
-        Path named = file(key, KEY, console);
+        Path named = file(key, Setting.KEY, console);
         return named == null ? AccessDefaults.keyOf(own) : named;
     }
 
-    private static @Nullable Path file(@Nullable Path option, String variable, Console console) {
-        String value = console.variable(variable);
+    private static @Nullable Path file(@Nullable Path option, Setting setting, Console console) {
+        String value = console.variable(setting.variable());
         if (option != null || value == null) {
             return option;
         }
@@ -117,13 +113,13 @@ public final class IdentityOptions {
         } catch (InvalidPathException invalid) {
             String lost = SystemText.problem(value, System.getProperty(SystemText.ENCODING));
             throw CommandFailure.usage(
-                    variable + " " + (lost == null ? "is not a path on this system; name a file" : lost));
+                    setting.variable() + " " + (lost == null ? "is not a path on this system; name a file" : lost));
         }
     }
 
-    private static void put(Map<String, String> variables, String name, @Nullable Path file) {
+    private static void put(Map<Setting, Path> files, Setting setting, @Nullable Path file) {
         if (file != null) {
-            variables.put(name, file.toAbsolutePath().toString());
+            files.put(setting, file);
         }
     }
 }

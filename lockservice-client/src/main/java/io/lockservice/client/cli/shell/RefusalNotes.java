@@ -30,7 +30,8 @@ final class RefusalNotes {
             long nowNanos = client.loop().nanoTime();
             if (nowNanos - quietFromNanos >= 0) {
                 // Standard error may be a full pipe, and the loop must go on renewing the lease.
-                DaemonThreads.start("refusal", () -> console.note("trying again" + because));
+                DaemonThreads.start(
+                        "refusal", () -> console.note("trying again" + ExitStatus.withOwnCredentials(because)));
             }
             quietFromNanos = nowNanos + QUIET_NANOS;
         }

@@ -70,12 +70,8 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
         return options.stayWith(client);
     }
 
-    /** A stale read is for the replicas that the user has named. */
     private ClientOptions forCell() {
-        return at(addresses())
-                .followLeader(!options.stale().isGiven())
-                .cellId(options.cellId(console))
-                .cellChangeListener(console::note);
+        return at(addresses()).cellId(options.cellId(console)).cellChangeListener(console::note);
     }
 
     /** A command that asks each replica once reports a silent one soon, unless the user has allowed more time. */
@@ -85,12 +81,10 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
     }
 
     private ClientOptions at(List<Address> addresses) {
-        String[] urls = addresses.stream().map(Address::toString).toArray(String[]::new);
         long timeoutMs = options.timeoutMs();
         // A replica that hangs must leave time for another one.
         long attemptMs = addresses.size() > 1 ? (timeoutMs + 1) / 2 : timeoutMs;
-        return options.identity()
-                .applyTo(ClientOptions.of(urls), console)
+        return options.forClient(addresses, console)
                 .operationTimeoutMs(timeoutMs)
                 .attemptTimeoutMs(Math.min(attemptMs, ATTEMPT_MS))
                 .traceparentFrom(() -> console.variable("TRACEPARENT"));
