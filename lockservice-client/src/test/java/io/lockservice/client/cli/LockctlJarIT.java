@@ -179,10 +179,7 @@ class LockctlJarIT extends CellTest {
 
     @Test
     void theStartScriptHidesJavaOptionsFromItsOwnJavaAndPassesOnTheWholeEnvironment() throws Exception {
-        Path script = Files.createDirectory(directory.resolve("bin")).resolve("lockctl");
-        Files.copy(Path.of("../config/packages/bin/lockctl"), script, StandardCopyOption.COPY_ATTRIBUTES);
-        Files.createSymbolicLink(
-                Files.createDirectory(directory.resolve("lib")).resolve("lockctl.jar"), JAR.toAbsolutePath());
+        Path script = installedScript();
         Set<String> variables = Set.of(
                 "JAVA_HOME=" + System.getProperty("java.home"),
                 "JAVA_TOOL_OPTIONS=-XX:+UseG1GC",
@@ -199,6 +196,23 @@ class LockctlJarIT extends CellTest {
         command.addAll(List.of("/bin/sh", script.toString(), "--cell", cell.urls()[0], "--timeout", "60"));
         command.addAll(List.of("lock", "/ls/local/l", "--", "env", "-0"));
         assertEquals(variables, usersVariables(entries(start(command))));
+    }
+
+    @Test
+    void theStartScriptKeepsTheFirstHeapSmallOnALargeMachine() throws Exception {
+        String options = "LOCKCTL_JAVA_OPTIONS=-XX:MaxRAM=128g -XX:+PrintFlagsFinal";
+        Process process =
+                start(List.of("env", options, "/bin/sh", installedScript().toString(), "--version"));
+        String heap = line(lines(process), " InitialHeapSize ");
+        assertTrue(heap.contains("= " + (8 << 20) + " "), heap);
+    }
+
+    private Path installedScript() throws IOException {
+        Path script = Files.createDirectory(directory.resolve("bin")).resolve("lockctl");
+        Files.copy(Path.of("../config/packages/bin/lockctl"), script, StandardCopyOption.COPY_ATTRIBUTES);
+        Files.createSymbolicLink(
+                Files.createDirectory(directory.resolve("lib")).resolve("lockctl.jar"), JAR.toAbsolutePath());
+        return script;
     }
 
     private static List<String> entries(Process process) throws IOException {

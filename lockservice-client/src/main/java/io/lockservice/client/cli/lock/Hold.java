@@ -44,6 +44,7 @@ final class Hold implements AutoCloseable {
         this.client = client;
         this.options = options;
         this.margins = options.margins();
+        options.forward().begin(this::current, shell.console());
         this.sessions = new SessionKeeper(client, options.session());
         this.notes = new Notes(shell.console());
         this.signal = new StopSignal(this::signalled);
@@ -128,6 +129,10 @@ final class Hold implements AutoCloseable {
             // The signal's thread may still be stopping processes, and the lock must last until they have ended.
             stopProgram();
         }
+        GuardedProgram last = program;
+        if (last != null) {
+            last.leave();
+        }
         closeSession();
     }
 
@@ -151,6 +156,17 @@ final class Hold implements AutoCloseable {
             running.restart(environment());
         }
         return running;
+    }
+
+    /** Waits for a start that has begun, so that the program misses no signal. Does not wait for a stop. */
+    private @Nullable GuardedProgram current() {
+        GuardedProgram running = program;
+        if (running != null) {
+            return running;
+        }
+        synchronized (this) {
+            return program;
+        }
     }
 
     private Map<String, String> environment() {

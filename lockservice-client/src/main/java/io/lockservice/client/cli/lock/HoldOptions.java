@@ -1,6 +1,7 @@
 package io.lockservice.client.cli.lock;
 
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.cli.program.ForwardOption;
 import io.lockservice.client.cli.program.Margins;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Durations;
@@ -8,6 +9,7 @@ import io.lockservice.client.lock.LockOptions;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -56,6 +58,13 @@ final class HoldOptions {
             paramLabel = "SECONDS",
             description = "how long nobody else can get the lock if the lease runs out; default 0")
     private double lockDelaySeconds;
+
+    @Mixin
+    private final ForwardOption forward = new ForwardOption();
+
+    ForwardOption forward() {
+        return forward;
+    }
 
     String name() {
         return name;

@@ -31,12 +31,13 @@ import picocli.CommandLine.Option;
                     + " If the lock may be lost, KILL comes after --grace, but at the latest half a second before the lease"
                     + " ends, or a tenth of the lease if that is less. --lease and --min-hold take up to a day, and"
                     + " --lock-delay up to a minute.",
-            "Ctrl-C, TERM, HUP, USR1 and ALRM stop COMMAND too: it gets TERM, unless the signal has reached it already."
+            "Ctrl-C, TERM, HUP and most other signals stop COMMAND too, except for those in --forward-signal."
+                    + " COMMAND gets TERM, unless the signal has reached it already."
                     + " lockctl keeps the lock until all processes have ended, and sends KILL after --stop-timeout."
                     + " After a second Ctrl-C, or once the lock may be lost, only --grace is left."
                     + " lockctl then releases the lock, and"
                     + " returns 128 plus the signal's number. If the cell does not answer within 5 s, the lock stays"
-                    + " until the lease ends. Java keeps QUIT and USR2 for itself, so send those to COMMAND. As the"
+                    + " until the lease ends. As the"
                     + " first process of a container, lockctl also stops orphans, which remain as zombies without"
                     + " `docker run --init`.",
             "COMMAND gets its arguments byte for byte, your environment and your three standard streams."

@@ -3,6 +3,7 @@ package io.lockservice.client.cli.program;
 import io.lockservice.client.Loop;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.engine.Await;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ public final class GuardedProgram {
     private final Margins margins;
     private final CompletableFuture<Void> lost;
     private final Processes processes = new Processes();
+    private final Watchdog watchdog;
     private volatile Process process;
     private volatile Witness witness;
     private volatile boolean stopped;
@@ -45,8 +47,14 @@ public final class GuardedProgram {
         this.loop = loop;
         this.margins = margins;
         this.lost = lost;
+        this.watchdog = new Watchdog(processes, Math.min(margins.graceMs(), margins.stopMs()));
         this.witness = new Witness();
-        this.process = launch();
+        try {
+            this.process = launch();
+        } catch (RuntimeException failure) {
+            watchdog.dismiss();
+            throw failure;
+        }
     }
 
     /** Decides how long the program may run. Called on the threads that wait for the program or stop it. */
@@ -63,7 +71,7 @@ public final class GuardedProgram {
 
     /**
      * Starts {@code command} with the standard streams of this process. Complete {@code lost} to make {@link #await} check the
-     * guard at once.
+     * guard at once. If this process ends before a stop or {@link #leave}, the {@link Watchdog} stops the program.
      */
     public static GuardedProgram start(
             List<String> command,
@@ -127,6 +135,7 @@ public final class GuardedProgram {
     public synchronized void stop() {
         if (!stopped) {
             beginStop().atOnce(process.toHandle(), witness);
+            watchdog.dismiss();
         }
     }
 
@@ -134,6 +143,28 @@ public final class GuardedProgram {
     public synchronized void stopInOrder() {
         if (!stopped) {
             beginStop().inOrder(process.toHandle(), witness);
+            watchdog.dismiss();
+        }
+    }
+
+    /** Lets what the program has left in the background outlive this process. Waits for a stop that has begun. */
+    public synchronized void leave() {
+        watchdog.dismiss();
+    }
+
+    /** Sends a signal to the first process of the program, also during a stop. */
+    void forward(String signal) throws IOException {
+        if (!stopped) {
+            forgetForwardedSignal();
+        }
+        Signals.send(signal, process.toHandle());
+    }
+
+    /** If that signal went to the whole group, the witness would make the next stop believe that the program was told. */
+    private synchronized void forgetForwardedSignal() {
+        int seen = witness.signal().getNow(Signals.NONE);
+        if (process.isAlive() && seen != Signals.TERM && seen != Signals.INT) {
+            replaceWitness();
         }
     }
 
@@ -145,6 +176,7 @@ public final class GuardedProgram {
     private Process launch() {
         try {
             Process started = Launch.start(command, environment);
+            watchdog.watch(started.toHandle());
             processes.add(started.toHandle());
             if (witness.wasKilled()) {
                 // That signal may have come before the program was there.

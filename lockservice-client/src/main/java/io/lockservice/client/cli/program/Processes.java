@@ -24,15 +24,28 @@ final class Processes {
     private static final ProcessHandle SELF = ProcessHandle.current();
 
     /** The first process of a container becomes the parent of all orphans. */
-    private static final boolean ADOPTS = SELF.pid() == 1;
+    static final boolean ADOPTS = SELF.pid() == 1;
 
-    private final String mark = UUID.randomUUID().toString();
+    private final String mark;
 
     /** Children from before the program, such as those of a script that has ended with {@code exec lockctl}. */
     private final Set<ProcessHandle> strangers = ADOPTS ? SELF.children().collect(Collectors.toSet()) : Set.of();
 
     /** Parents come before their children. Otherwise a shell would see its child end, and continue with its next line. */
     private final Set<ProcessHandle> known = new LinkedHashSet<>();
+
+    /** Makes a new mark, for a program that is about to start. */
+    Processes() {
+        this(UUID.randomUUID().toString());
+    }
+
+    Processes(String mark) {
+        this.mark = mark;
+    }
+
+    String mark() {
+        return mark;
+    }
 
     /** Returns the value of {@link #VARIABLE} for the program. */
     String marks() {

@@ -16,6 +16,8 @@ final class Signals {
     /** If a signal ends a process, the exit status is this plus the signal's number. */
     static final int STATUS_BASE = 128;
 
+    static final String SHELL = "/bin/sh";
+
     private Signals() {}
 
     /** From now on, gives the signal's number to {@code action}. A signal that this process ignores stays ignored. */
@@ -42,6 +44,18 @@ final class Signals {
         }
     }
 
+    /** Sends a signal through a shell, because Java sends only TERM and KILL. Does nothing if the process has ended. */
+    static void send(String name, ProcessHandle process) throws IOException {
+        if (!process.isAlive()) {
+            return;
+        }
+        Process kill = new ProcessBuilder(SHELL, "-c", "kill -" + name + " " + process.pid()).start();
+        if (kill.onExit().join().exitValue() != 0 && process.isAlive()) {
+            throw new IOException(
+                    "kill has failed for process " + process.pid() + ", which may belong to another user");
+        }
+    }
+
     /** Ends this process with INT. Returns if that is impossible, as for the first process of a container, or without a shell. */
     static void dieOfInterrupt() {
         try {
@@ -54,13 +68,7 @@ final class Signals {
                             signalType.getConstructor(String.class).newInstance("INT"),
                             handlerType.getField("SIG_DFL").get(null));
             // Java raises only signals that have a handler.
-            new ProcessBuilder(
-                            "/bin/sh",
-                            "-c",
-                            "kill -INT " + ProcessHandle.current().pid())
-                    .start()
-                    .onExit()
-                    .join();
+            send("INT", ProcessHandle.current());
         } catch (ReflectiveOperationException | IOException unavailable) {
             System.getLogger(Signals.class.getName())
                     .log(System.Logger.Level.DEBUG, "this process cannot signal itself", unavailable);

@@ -14,8 +14,9 @@ public final class StopSignal {
     /** Completes when this process has begun to stop, before any action runs. */
     static final CompletableFuture<Void> RECEIVED = new CompletableFuture<>();
 
-    /** Java keeps USR2 and QUIT for itself. */
-    private static final List<String> FATAL = List.of("USR1", "ALRM", "VTALRM", "XCPU");
+    /** Java ignores PIPE and XFSZ, and keeps QUIT. Profilers need PROF. The {@link Watchdog} makes up for all that are left. */
+    private static final List<String> FATAL =
+            List.of("USR1", "ALRM", "VTALRM", "XCPU", "ABRT", "TRAP", "SYS", "POLL", "PWR", "STKFLT");
 
     private static final long DELAY_MS = 100;
 
@@ -43,11 +44,14 @@ public final class StopSignal {
     }
 
     /**
-     * Lets more signals end the process as TERM does. They would end it without its shutdown hooks, and a command would run on without its
-     * lock.
+     * Lets more signals end the process as TERM does. They would end it without its shutdown hooks, so a command would get little time
+     * to stop, and its lock would stay until the lease ends.
      */
     public static void includeFatalSignals() {
         FATAL.forEach(name -> Signals.handle(name, number -> System.exit(Signals.STATUS_BASE + number)));
+        // Java 17 crashes at a USR2 from outside. It must not stop this process either, because Flight Recorder sends
+        // it all the time.
+        Signals.handle("USR2", number -> {});
     }
 
     /** Lets Ctrl-C kill the process after all actions. If it exited with a status, bash would go on with its script or loop. */

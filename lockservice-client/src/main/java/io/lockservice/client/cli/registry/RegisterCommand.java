@@ -5,6 +5,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.calls.ServiceApi;
+import io.lockservice.client.cli.program.ForwardOption;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Mixin;
             "A restarted instance replaces its old entry at once. If two programs run as the same"
                     + " instance, clients find the later one. On TERM, lockctl deregisters the instance before it"
                     + " ends COMMAND; Ctrl-C in a terminal reaches COMMAND at once.",
+            "Signals work as with `lockctl lock`. So HUP stops COMMAND, unless you give --forward-signal HUP.",
             "HTTP checks follow no redirect, and one address of a host that passes is enough. --health-url"
                     + " verifies an HTTPS certificate, whereas --check accepts any."
         })
@@ -53,6 +55,9 @@ public final class RegisterCommand extends CellCommand {
     }
 
     private void registerChecked(LockServiceClient client) throws InterruptedException {
+        if (options.forward().isGiven()) {
+            throw CommandFailure.usage(ForwardOption.NAME + " needs a COMMAND, and --check runs none; leave it out");
+        }
         InstanceName name = new InstanceName(options.service(), options.id());
         Instance instance = options.instance();
         JsonObject body = JsonObject.of(

@@ -1,6 +1,7 @@
 package io.lockservice.client.cli.registry;
 
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.cli.program.ForwardOption;
 import io.lockservice.client.cli.program.Margins;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Durations;
@@ -75,6 +76,13 @@ final class RegisterOptions {
             description =
                     "if lockctl is stopped: how long the instance is draining before COMMAND gets TERM; default 0")
     private double drainSeconds;
+
+    @Mixin
+    private final ForwardOption forward = new ForwardOption();
+
+    ForwardOption forward() {
+        return forward;
+    }
 
     String service() {
         return ServiceFormats.plain(service);

@@ -44,6 +44,7 @@ final class RegisteredProgram implements AutoCloseable {
         options.id();
         options.drainMs();
         options.instance();
+        options.forward().begin(this::current, shell.console());
         HealthOptions check = options.health();
         String url = check.url();
         this.health = url == null
@@ -97,8 +98,16 @@ final class RegisteredProgram implements AutoCloseable {
     @Override
     public void close() {
         if (signal.ignore()) {
+            GuardedProgram last = current();
+            if (last != null) {
+                last.leave();
+            }
             goodbye();
         }
+    }
+
+    private synchronized @Nullable GuardedProgram current() {
+        return program;
     }
 
     /** Reports the result of the health check. {@code problem} is empty if the program is healthy. */

@@ -27,7 +27,9 @@ record Reload(List<String> command, long timeoutMs, Margins margins, Loop loop, 
                     GuardedProgram.start(command, Map.of(), deadline, loop, margins, new CompletableFuture<>());
             program.reportTo(console);
             stop.complete(program::stopInOrder);
-            if (!program.await()) {
+            boolean isInTime = program.await();
+            program.leave();
+            if (!isInTime) {
                 throw failure("was stopped after " + Durations.text(timeoutMs) + " (see --command-timeout)");
             }
             signal.checkAfter(program.status());

@@ -1,0 +1,55 @@
+package io.lockservice.client.cli.program;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** The program that the {@link Watchdog} runs: it stops the processes that a dead {@code lockctl} has left behind. */
+final class Orphans {
+    private static final long LOOK_MS = 20;
+
+    /** A process of another user never ends by our signals. */
+    private static final int MOST_KILLS = 50;
+
+    private Orphans() {}
+
+    /** Takes the mark of the processes, the grace period in milliseconds, and perhaps the {@link #name} of the first process. */
+    public static void main(String[] arguments) throws InterruptedException {
+        Processes processes = new Processes(arguments[0]);
+        if (arguments.length > 2) {
+            ProcessHandle.of(Long.parseLong(arguments[2].split("@", 2)[0]))
+                    .filter(first -> name(first).equals(arguments[2]))
+                    .ifPresent(processes::add);
+        }
+        List<ProcessHandle> found = processes.search();
+        if (found.isEmpty()) {
+            return;
+        }
+        found.forEach(ProcessHandle::destroy);
+        CompletableFuture<Boolean> grace = new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, Long.parseLong(arguments[1]), TimeUnit.MILLISECONDS);
+        while (!grace.isDone() && !processes.haveEnded()) {
+            TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+        }
+        for (int kills = 0; kills < MOST_KILLS && !processes.haveEnded(); kills++) {
+            processes.search().forEach(ProcessHandle::destroyForcibly);
+            TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+        }
+        // This comes last, because output can block.
+        List<Long> left = processes.running().stream().map(ProcessHandle::pid).toList();
+        System.err.println("lockctl: lockctl was killed or has crashed, "
+                + (left.isEmpty()
+                        ? "so its command was stopped"
+                        : "and KILL does not end the processes " + left + " of its command; end them as their user"));
+    }
+
+    /** Returns the number of a process with the time of its start, because another process may get that number later. */
+    static String name(ProcessHandle process) {
+        ProcessState state = ProcessState.of(process);
+        // On Linux, Java's own time of the start changes when the clock is set.
+        return process.pid() + "@"
+                + (state.isKnown()
+                        ? Long.toString(state.startTicks())
+                        : process.info().startInstant().map(Object::toString).orElse("ended"));
+    }
+}
