@@ -128,7 +128,11 @@ public final class LockServiceClient implements AutoCloseable {
         this.ownedVertx = ownedVertx;
         this.ownedThreadLoop = loop instanceof ThreadLoop thread ? thread : null;
         this.vertxLoop = loop instanceof VertxLoop ofVertx ? ofVertx : null;
-        this.closing = new Closing(this.loop, failover.retries(), ownedVertx != null || ownedThreadLoop != null);
+        this.closing = new Closing(
+                this.loop,
+                failover.retries().operationTimeoutMs(),
+                failover.retries()::patienceMs,
+                ownedVertx != null || ownedThreadLoop != null);
         this.host = options.host();
     }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,23 +32,38 @@ public final class Closing {
 
     private static final long KEEPER_IDLE_MS = 20;
 
+    private static final long USUAL_TIMEOUT_MS = 10_000;
+
     /** The time for the releases after the work. */
     private static final long RELEASE_MS = 2_000;
 
     private final WatchedLoop loop;
-    private final Retries retries;
+    private final long timeoutMs;
+    private final LongSupplier patienceMs;
     private final Executor keeper;
     private volatile long workEndNanos;
     private volatile @Nullable Thread closerOfClient;
 
+    /** Released form, for a loop of the program's own Vert.x. */
+    public Closing(WatchedLoop loop) {
+        this(loop, false);
+    }
+
+    /** Released form, with the default timeout. */
+    public Closing(WatchedLoop loop, boolean isDaemon) {
+        this(loop, USUAL_TIMEOUT_MS, () -> USUAL_TIMEOUT_MS, isDaemon);
+    }
+
     /**
      * Closes on {@code loop}.
      *
+     * @param patienceMs see {@link Retries#patienceMs}
      * @param isDaemon whether the loop runs on a daemon thread of the client. A program's own Vert.x keeps the JVM running itself
      */
-    public Closing(WatchedLoop loop, Retries retries, boolean isDaemon) {
+    public Closing(WatchedLoop loop, long timeoutMs, LongSupplier patienceMs, boolean isDaemon) {
         this.loop = loop;
-        this.retries = retries;
+        this.timeoutMs = timeoutMs;
+        this.patienceMs = patienceMs;
         this.workEndNanos = loop.nanoTime();
         this.keeper = isDaemon
                 ? new ThreadPoolExecutor(
@@ -114,7 +130,7 @@ public final class Closing {
 
     /** Keeps the JVM from ending by itself until {@code end} is complete, but no longer than a close would wait. Returns at once. */
     public void keepJvmUntil(CompletableFuture<Void> end) {
-        long lastNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(retries.operationTimeoutMs());
+        long lastNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         // There may be too little memory to start the thread.
         UserCode.run(
                 "the thread that waits for a close",
@@ -150,7 +166,7 @@ public final class Closing {
     public void release(String lock, Supplier<Future<Void>> release) {
         close("the lock of " + lock, () -> {
             Future<Void> released = release.get();
-            return loop.within(retries.patienceMs(), released).compose(waited -> {
+            return loop.within(patienceMs.getAsLong(), released).compose(waited -> {
                 if (released.isComplete()) {
                     return released;
                 }
@@ -178,6 +194,11 @@ public final class Closing {
         }
     }
 
+    /** Released form, for a caller that may wait. */
+    public boolean await(CompletableFuture<Void> closed) {
+        return await(closed, true);
+    }
+
     /**
      * Waits until {@code closed} is complete, or this thread is interrupted. An interrupt from before does not end the wait.
      *
@@ -195,7 +216,7 @@ public final class Closing {
         }
         boolean interrupted = Thread.interrupted();
         try {
-            waitFor(closed, retries.operationTimeoutMs(), outlastsWork);
+            waitFor(closed, timeoutMs, outlastsWork);
             return hasSucceeded(closed);
         } catch (InterruptedException e) {
             interrupted = true;

@@ -2,6 +2,7 @@ package io.lockservice.client.threadlock;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
+import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.vertx.core.Future;
@@ -28,18 +29,34 @@ public final class SharedSession {
         this.keeper = new SessionKeeper(client, options);
     }
 
-    /** Opens and replaces the session. Use it only between {@link #use} and {@link #done}. */
+    /** Opens and replaces the session. Use it only between {@link #retain} and {@link #done}. */
     public SessionKeeper keeper() {
         return keeper;
     }
 
     /** One more user needs the session, until it calls {@link #done}. */
-    public void use() {
+    public void retain() {
         users++;
         if (idle != null) {
             idle.cancel();
             idle = null;
         }
+    }
+
+    /** Released form of {@link #retain}, which also opens the session. */
+    public Future<Session> use() {
+        retain();
+        return keeper.current();
+    }
+
+    /** Whether the session is being opened right now. */
+    public boolean isOpening() {
+        return keeper.isOpening();
+    }
+
+    /** Closes the session at once. */
+    public void close() {
+        shutdown(Future.succeededFuture());
     }
 
     /** One user no longer needs the session. */
@@ -56,7 +73,7 @@ public final class SharedSession {
     }
 
     private void drop() {
-        if (keeper.isOpening()) {
+        if (isOpening()) {
             idle = loop.after(IDLE_MS, this::drop);
         } else {
             keeper.drop();

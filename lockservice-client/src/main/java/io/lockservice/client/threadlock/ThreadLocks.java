@@ -113,7 +113,7 @@ public final class ThreadLocks implements AutoCloseable {
     /** Keeps the session open until a later call of {@link #releaseSession}. On the loop. */
     void retainSession() {
         if (ownSession != null) {
-            ownSession.use();
+            ownSession.retain();
         }
     }
 

@@ -18,7 +18,7 @@ class SharedSessionTest {
     private final SharedSession shared = new SharedSession(client, SessionOptions.named("shared"));
 
     private Future<Session> use() {
-        shared.use();
+        shared.retain();
         return shared.keeper().current();
     }
 
