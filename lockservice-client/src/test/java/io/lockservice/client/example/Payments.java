@@ -5,6 +5,7 @@ import io.lockservice.CellException;
 import io.lockservice.Hold;
 import io.lockservice.LockService;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -14,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 class Payments {
     public static void main(String[] urls) throws IOException {
         LockService cell = LockService.connect(urls);
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         ExecutorService requests = Executors.newCachedThreadPool();
         server.setExecutor(requests);
         server.createContext("/", request -> {

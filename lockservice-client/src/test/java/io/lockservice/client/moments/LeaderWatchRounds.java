@@ -1,10 +1,10 @@
 package io.lockservice.client.moments;
 
-import io.lockservice.UnavailableException;
 import io.lockservice.CellException;
 import io.lockservice.Leader;
 import io.lockservice.Listener;
 import io.lockservice.Subscription;
+import io.lockservice.UnavailableException;
 import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import java.time.Duration;
