@@ -8,7 +8,8 @@ public interface Subscription extends AutoCloseable {
      * Completes when the first call of the listener has ended. Only a client that {@linkplain LockService.Builder#startInBackground starts in
      * the background} returns a subscription before that.
      *
-     * @return fails after a close, or if the cell has refused the last attempt. The client tries on after a refusal, so you may ask again
+     * @return fails if a close comes first, or if the cell has refused the last attempt. The client tries on after a refusal, so you may
+     *     ask again
      */
     default CompletableFuture<Void> started() {
         return CompletableFuture.completedFuture(null);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,9 @@ final class ThreadHolds {
 
         /** Whether the thread was told that it no longer holds the lock. */
         boolean isLossKnown;
+
+        /** Until this time, a close hides from {@link ThreadLock#isHeldByCurrentThread}. Null without a close. */
+        volatile @Nullable Long graceEndNanos;
 
         /** Whether the block may go on as usual. It may also during a close of which its thread knows nothing. */
         boolean worksOn() {
@@ -104,6 +108,9 @@ final class ThreadHolds {
                         client.closing().orExit(hold.unlocked.future(), () -> UserCode.isExiting(hold.thread), stopMs);
                 hold.lock.session().keepLocksUntil(work);
                 awaited.put(hold, work);
+                if (hold.graceEndNanos == null) {
+                    hold.graceEndNanos = client.loop().nanoTime() + TimeUnit.MILLISECONDS.toNanos(stopMs / 2);
+                }
                 hold.lock.revoke();
             }
         }

@@ -86,8 +86,9 @@ public final class ThreadLock implements Lock {
     /**
      * Whether the calling thread has acquired this lock, and has neither unlocked nor lost it. Does not contact the cell.
      *
-     * <p>The result stays true while the session is in jeopardy (its lease has run out, but it may yet recover) and while a close waits,
-     * because the thread still has to unlock. To find out whether the work should go on, use {@link #token()}.
+     * <p>The result stays true while the session is in jeopardy (its lease has run out, but it may yet recover), because the thread still
+     * has to unlock. During a close it stays true for half the client's timeout: a guarded {@code unlock()} then runs, and a loop on this
+     * method still ends. To find out at once whether the work should go on, use {@link #token()}.
      *
      * <p>If the lock is lost, the result is false. A thread that has seen this result need not unlock, and can acquire the lock again.
      */
@@ -96,7 +97,9 @@ public final class ThreadLock implements Lock {
         if (hold == null) {
             return false;
         }
-        hold.isLossKnown = !hold.isOwned();
+        Long graceEndNanos = hold.graceEndNanos;
+        boolean isGraceOver = graceEndNanos != null && locks.nanoTime() - graceEndNanos >= 0;
+        hold.isLossKnown = isGraceOver ? hold.lock.isOver() : !hold.isOwned();
         return !hold.isLossKnown;
     }
 

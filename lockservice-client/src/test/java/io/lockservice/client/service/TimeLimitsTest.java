@@ -23,6 +23,7 @@ import io.lockservice.VersionMismatchException;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.service.ServiceFixture.Background;
+import io.lockservice.client.threadlock.LostLockException;
 import io.lockservice.client.threadlock.ThreadLock;
 import io.lockservice.client.threadlock.ThreadLocks;
 import io.lockservice.client.virtual.ReplicaMode;
@@ -351,6 +352,35 @@ class TimeLimitsTest {
         ThreadLock.Held held = program.get(locks.lock(NAME)::hold);
         program.run(() -> held.lock().onLost(told::release));
         assertLeftToTheLease(beginToClose(locks, told::tryAcquire));
+    }
+
+    @Test
+    void aLoopOnAThreadLockEndsInTimeToRelease() throws Exception {
+        ThreadLock lock = ThreadLocks.with(program.client, SESSION).lock(NAME);
+        BlockingQueue<Boolean> looks = new LinkedBlockingQueue<>();
+        Semaphore steps = new Semaphore(0);
+        Background<Boolean> worker = new Background<>(() -> {
+            lock.lock();
+            boolean isHeld = true;
+            while (isHeld) {
+                looks.add(true);
+                steps.acquire();
+                isHeld = lock.isHeldByCurrentThread();
+            }
+            assertThrows(LostLockException.class, lock::unlock);
+            return true;
+        });
+        program.passUntil("it holds the lock", 5, () -> looks.poll() != null);
+        Future<Void> closed = program.client.shutdown();
+        program.pass(TIMEOUT_MS / 4);
+        steps.release();
+        looks.take();
+        program.pass(TIMEOUT_MS / 3);
+        steps.release();
+        worker.result.get();
+        program.pass(1_000);
+        assertTrue(closed.succeeded());
+        assertFalse(program.isLocked(NAME));
     }
 
     @Test
