@@ -18,7 +18,6 @@ import io.vertx.core.Promise;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -66,14 +65,11 @@ public final class HealthChecks implements ServiceView.Follower {
         }
     }
 
-    /** Looks up a host as a check does, and completes on {@code context}. Empty if it has no address, or DNS is slow or broken. */
+    /** Looks up a host as a check does, and completes on {@code context}. Empty if it has no address, or DNS is broken. */
     public Future<List<InetAddress>> addressesOf(String name, Context context) {
         Promise<List<InetAddress>> found = Promise.promise();
-        Lookups.Host host = new Lookups.Host(name);
-        onLoop(() -> lookups.refresh(host).onComplete(ended -> {
-            List<InetAddress> addresses = Objects.requireNonNullElse(host.addresses(), List.of());
-            context.runOnContext(there -> found.complete(addresses));
-        }));
+        onLoop(() ->
+                lookups.find(name).onSuccess(addresses -> context.runOnContext(there -> found.complete(addresses))));
         return found.future();
     }
 

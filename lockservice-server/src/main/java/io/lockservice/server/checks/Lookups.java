@@ -30,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -153,10 +154,20 @@ final class Lookups {
         return lookup.waited.future();
     }
 
+    /** The addresses of a host, however long DNS takes. Empty if it has none, or DNS is broken. */
+    Future<List<InetAddress>> find(String name) {
+        Host host = new Host(name);
+        Future<Void> waited = refresh(host);
+        Lookup lookup = open.get(name.toLowerCase(Locale.ROOT));
+        return (lookup == null ? waited : lookup.ended.future())
+                .map(done -> Objects.requireNonNullElse(host.addresses, List.of()));
+    }
+
     /** One lookup serves all instances on a host, so that a slow DNS server does not pile them up. */
     private static final class Lookup {
         final Set<Host> hosts = new HashSet<>();
         final Promise<Void> waited = Promise.promise();
+        final Promise<Void> ended = Promise.promise();
         boolean hasMetError;
 
         void end(@Nullable List<InetAddress> found, @Nullable Throwable failure) {
@@ -178,6 +189,7 @@ final class Lookups {
                 }
             }
             waited.tryComplete();
+            ended.complete();
         }
     }
 

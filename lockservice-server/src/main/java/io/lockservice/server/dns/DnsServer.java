@@ -40,7 +40,7 @@ public final class DnsServer {
     /**
      * Creates a server that does not listen yet.
      *
-     * @param resolver looks up a host that ends with a dot. Its future must complete soon, and on the event loop of the services
+     * @param resolver looks up a host that ends with a dot. Its future must complete on the event loop of the services
      * @throws IllegalArgumentException if the name of the cell is not a valid DNS label
      */
     public DnsServer(
@@ -54,7 +54,8 @@ public final class DnsServer {
                 new QueryHandler(
                         new Replies(
                                 answers(settings, services),
-                                new OutsideHosts(settings.allowedDomains(), resolver, System::nanoTime),
+                                new OutsideHosts(
+                                        settings.allowedDomains(), resolver, DnsServer::patience, System::nanoTime),
                                 settings.values().getInt(DNS_MAX_UDP_BYTES)),
                         new Freshness(
                                 replica,
@@ -73,6 +74,11 @@ public final class DnsServer {
         SourceLimit limit = new SourceLimit(settings.limits(), new SecureRandom().nextLong(), System.nanoTime());
         this.udp = new UdpServer(queries, limit, System::nanoTime);
         this.tcp = new TcpServer(queries, settings.limits(), System::nanoTime);
+    }
+
+    /** Resolvers repeat a query after about a second. */
+    private static Future<?> patience() {
+        return Vertx.currentContext().owner().timer(MS_PER_SECOND);
     }
 
     private static Answers answers(DnsSettings settings, ServiceView services) {

@@ -2,6 +2,7 @@ package io.lockservice.server.dns;
 
 import io.lockservice.server.registry.DnsLabel;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +10,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The addresses of the instances' hosts outside the cell, as the replica's resolver gives them.
@@ -25,10 +28,14 @@ final class OutsideHosts {
 
     static final long FAILED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** For so long after their time, the last addresses stand in for those of a slow lookup. */
+    static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private static final Future<List<InetAddress>> UNKNOWN = Future.succeededFuture(List.of());
 
     private final List<String> domains;
     private final Function<String, Future<List<InetAddress>>> resolver;
+    private final Supplier<Future<?>> patience;
     private final LongSupplier nanoClock;
     private final Map<String, Future<List<InetAddress>>> lookups = new LinkedHashMap<>();
 
@@ -43,11 +50,17 @@ final class OutsideHosts {
      * Creates an empty cache.
      *
      * @param domains those that the replica may look up, in lower case and without a dot at the end
-     * @param resolver looks up a name that ends with a dot. Its future must complete soon, and on this loop
+     * @param resolver looks up a name that ends with a dot. Its future must complete on this loop
+     * @param patience starts a timer on this loop, for as long as queries may wait for a lookup
      */
-    OutsideHosts(List<String> domains, Function<String, Future<List<InetAddress>>> resolver, LongSupplier nanoClock) {
+    OutsideHosts(
+            List<String> domains,
+            Function<String, Future<List<InetAddress>>> resolver,
+            Supplier<Future<?>> patience,
+            LongSupplier nanoClock) {
         this.domains = domains.stream().map(each -> each + ".").toList();
         this.resolver = resolver;
+        this.patience = patience;
         this.nanoClock = nanoClock;
     }
 
@@ -66,19 +79,25 @@ final class OutsideHosts {
             return UNKNOWN;
         }
         waitingQueries++;
-        return (open == null ? lookUp(name) : open).andThen(found -> waitingQueries--);
+        return (open == null ? lookUp(name, last) : open).andThen(found -> waitingQueries--);
     }
 
-    private Future<List<InetAddress>> lookUp(String name) {
-        Future<List<InetAddress>> lookup = resolver.apply(name).otherwise(List.of());
-        lookups.put(name, lookup);
-        return lookup.onSuccess(found -> {
+    /** The result for the queries. It does not wait for a slow resolver, whose answer then serves later queries. */
+    private Future<List<InetAddress>> lookUp(String name, @Nullable Known last) {
+        Promise<List<InetAddress>> result = Promise.promise();
+        lookups.put(name, result.future());
+        boolean isRecent = last != null && nanoClock.getAsLong() - last.untilNanos < RECENT_NANOS;
+        List<InetAddress> meanwhile = last != null && isRecent ? last.addresses : List.of();
+        patience.get().onComplete(over -> result.tryComplete(meanwhile));
+        resolver.apply(name).otherwise(List.of()).onSuccess(found -> {
             lookups.remove(name);
             known.remove(name);
             if (known.size() >= MAX_HOSTS) {
                 known.remove(known.keySet().iterator().next());
             }
             known.put(name, new Known(found, nanoClock.getAsLong() + (found.isEmpty() ? FAILED_NANOS : FOUND_NANOS)));
+            result.tryComplete(found);
         });
+        return result.future();
     }
 }

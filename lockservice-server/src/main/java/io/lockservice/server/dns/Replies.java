@@ -49,7 +49,8 @@ record Replies(Answers answers, OutsideHosts outside, int maxUdpBytes) {
     /** Resolvers must not cache these addresses, because the cell is no authority for them. */
     private Future<Answers.Answer> withOutsideAddresses(Answers.Answer answer, DnsQuery query) {
         String host = answer.openAlias();
-        if (host == null) {
+        // Only the cell may say what its own names mean, also those that it hides.
+        if (host == null || answers.zones().find(host) != null) {
             return Future.succeededFuture(answer);
         }
         DnsRecordType type = query.<DnsRecord>recordAt(DnsSection.QUESTION).type();

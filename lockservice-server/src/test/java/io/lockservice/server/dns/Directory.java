@@ -41,7 +41,8 @@ final class Directory {
 
     /** Hosts in {@code corp.test} get the addresses of {@link #lookup}. */
     Replies replies(RandomGenerator random, int maxUdpBytes) {
-        OutsideHosts outside = new OutsideHosts(List.of("corp.test"), name -> lookup.future(), () -> 0);
+        OutsideHosts outside =
+                new OutsideHosts(List.of("corp.test"), name -> lookup.future(), Promise.promise()::future, () -> 0);
         return new Replies(answers(random), outside, maxUdpBytes);
     }
 

@@ -35,8 +35,10 @@ final class HostNamesTest {
     private final Codec codec = new Codec();
     private final List<String> asked = new ArrayList<>();
     private final List<Promise<List<InetAddress>>> lookups = new ArrayList<>();
+    private Promise<Void> patience = Promise.promise();
     private long nanos;
-    private final OutsideHosts outside = new OutsideHosts(List.of("corp.test"), this::lookUp, () -> nanos);
+    private final OutsideHosts outside =
+            new OutsideHosts(List.of("corp.test", "example.com"), this::lookUp, () -> patience.future(), () -> nanos);
     private final Replies replies =
             new Replies(directory.answers(new SplittableRandom(1)), outside, Edns.SAFE_PAYLOAD_BYTES);
 
@@ -103,12 +105,38 @@ final class HostNamesTest {
     }
 
     @Test
+    void aSlowLookupServesLaterQueries() throws Exception {
+        directory.add("db", "a", "DB.corp.test", 5432, 1);
+        List<String> whole = List.of(ALIAS, "DB.corp.test. 0 A 10.0.0.9");
+        assertEquals(List.of(ALIAS), afterPatience(ask(DB, A)));
+        assertEquals(List.of(ALIAS), ask(DB, A).result());
+        resolverFinds("10.0.0.9");
+        assertEquals(whole, ask(DB, A).result());
+
+        nanos += OutsideHosts.FOUND_NANOS;
+        assertEquals(whole, afterPatience(ask(DB, A)));
+        resolverFinds("10.0.0.9");
+        nanos += OutsideHosts.FOUND_NANOS + OutsideHosts.RECENT_NANOS;
+        assertEquals(List.of(ALIAS), afterPatience(ask(DB, A)));
+        assertEquals(3, asked.size());
+    }
+
+    private List<String> afterPatience(Future<List<String>> reply) {
+        assertFalse(reply.isComplete());
+        patience.complete();
+        patience = Promise.promise();
+        return reply.result();
+    }
+
+    @Test
     void theResolverHearsOnlyOfAllowedHostsOfInstances() throws Exception {
         directory.add("db", "a", "DB.corp.test", 5432, 1);
         directory.add("near", "a", "db.notcorp.test", 5432, 1);
         assertEquals(
                 List.of("near.service.consul. 0 CNAME db.notcorp.test."),
                 ask("near.service.consul.", A).result());
+        directory.add("own", "a", "gone.service.sd.example.com", 5432, 1);
+        assertEquals(1, ask("own.service.consul.", A).result().size());
         assertEquals(List.of(), ask("db.corp.test.", A).result());
         assertEquals(List.of(ALIAS), ask(DB, CNAME).result());
         assertEquals(1, ask(DB, SRV).result().size());
