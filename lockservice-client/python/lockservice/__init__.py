@@ -6,7 +6,7 @@ with lockservice.Client().lock("/ls/local/app/nightly") as held:
     print(held.token)
 """
 
-from ._client import Client, File, Leader
+from ._client import Client, Leader
 from ._errors import (
     Closed,
     Error,
@@ -18,6 +18,7 @@ from ._errors import (
     Unavailable,
     VersionMismatch,
 )
+from ._file import File
 from ._lock import Lock
 from ._registry import Instance, Registration
 from ._replicas import Response

@@ -14,9 +14,12 @@ from urllib.parse import quote, urlencode
 
 from ._cell import Cell, path_of
 from ._changes import changes
+from ._directory import Directory
 from ._discovery import Discovery
 from ._election import Candidacy
+from ._entry import status_of
 from ._errors import Error, NotFound, advise
+from ._file import File
 from ._lock import Lock
 from ._registry import Instance, Registration
 from ._replicas import Replicas, Response
@@ -25,18 +28,6 @@ from ._settings import FileName, Identity, addresses, pinned_id
 
 # In this view, a name that was only locked is missing.
 _FILES_VIEW = {"Lockservice-View": "files"}
-
-
-@dataclass(frozen=True)
-class File:
-    """The content of a file. Pass its `version` to `Client.write` to compare and swap."""
-
-    content: bytes
-    version: str
-
-    @property
-    def text(self) -> str:
-        return self.content.decode()
 
 
 @dataclass(frozen=True)
@@ -56,6 +47,9 @@ class Client:
     call tries to reach the cell. With `cell_id`, the client uses only the cell with that id. With
     `discover_replicas=False`, it uses only the given addresses: the first that serves. With `channel=False`, all
     requests go by plain HTTP instead of over one WebSocket, and each waiting one takes a connection.
+
+    With `start_in_background=True`, the program can start during an outage. After a temporary error, `register` returns
+    and goes on in the background, and watches and `follow` keep trying for their first value.
     """
 
     def __init__(
@@ -73,6 +67,7 @@ class Client:
         timeout: float = 10,
         discover_replicas: bool = True,
         channel: bool = True,
+        start_in_background: bool = False,
     ) -> None:
         if not 1 <= lease <= 86400 or not timeout > 0:
             raise ValueError("lease must be 1 to 86,400 seconds, and timeout more than 0 seconds")
@@ -81,7 +76,7 @@ class Client:
             identity.tls()
         self._cell = Cell(Replicas(replicas, identity, pinned_id(cell_id), channel, timeout), timeout)
         program = os.path.basename(sys.argv[0]) if sys.argv else ""
-        self._sessions = Sessions(self._cell, name or f"python {program}".strip(), lease)
+        self._sessions = Sessions(self._cell, name or f"python {program}".strip(), lease, start_in_background)
         # The program may drop the client without a close. At the exit, releases still need the cell.
         weakref.finalize(self._sessions, self._cell.stop).atexit = False
         if discover_replicas or len(replicas) > 1:
@@ -150,6 +145,11 @@ class Client:
             return None
         return Leader(holders[0]["client"], holders[0]["note"], holders[0]["token"]) if holders else None
 
+    def watch_leader(self, name: str) -> Iterator[Leader | None]:
+        """Yields what `leader` returns, now and after each change. It may skip changes."""
+        path_of("locks", name)
+        return changes(self._sessions, name, f"/v1/events?name={quote(name)}", lambda _: self.leader(name))
+
     def session(self) -> Session:
         """Opens a session for requests of your own, such as for ephemeral files."""
         session = self._sessions.open()
@@ -170,9 +170,19 @@ class Client:
         tags: Sequence[str] = (),
         metadata: Mapping[str, str] | None = None,
         weight: int = 1,
+        check: Mapping[str, object] | None = None,
+        down: str | None = None,
     ) -> Registration:
-        """Keeps an instance registered until you close the result, or the program ends."""
-        described = {"tags": _tags(tags), "metadata": dict(metadata or {}), "weight": weight}
+        """Keeps an instance registered until you close the result, or the program ends.
+
+        With `check`, such as `{"http": "/health"}`, it gets traffic only while the cell's checks succeed. The HTTP API
+        has all fields. With a reason in `down`, it gets none before `Registration.report_up`.
+        """
+        described: dict[str, Any] = {"tags": _tags(tags), "metadata": dict(metadata or {}), "weight": weight}
+        if check is not None:
+            described["check"] = dict(check)
+        if down is not None:
+            described.update(status_of("down", down))
         return Registration(self._sessions, service, instance, {"address": address, "port": port, **described})
 
     def resolve(self, service: str, *, tags: Sequence[str] = ()) -> list[Instance]:
@@ -244,6 +254,15 @@ class Client:
 
         path_of("files", name)
         yield from changes(self._sessions, name, f"/v1/events?name={quote(name)}", read)
+
+    def watch_directory(self, directory: str) -> Iterator[dict[str, File]]:
+        """Yields all files below a directory by their relative names, now and after each change. It may skip changes.
+
+        A missing directory has no files. The changes of a transaction appear together. The client keeps all these files
+        in memory.
+        """
+        copy = Directory(self._sessions, directory)
+        return changes(self._sessions, directory, copy.events_path, copy.read, dict, copy.is_load_due)
 
     def request(
         self, method: str, path: str, body: Any = None, headers: Mapping[str, str] | None = None, *, wait: float = 0

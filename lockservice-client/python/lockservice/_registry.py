@@ -2,17 +2,25 @@
 
 from __future__ import annotations
 
+import math
+import os
 import threading
+from contextlib import suppress
 from dataclasses import dataclass
+from queue import Empty, SimpleQueue
 from typing import Any
-from urllib.parse import quote
 
-from ._clock import backoff, pause
-from ._errors import Error, NotFound
+from ._clock import LOOK_SECONDS, Stopwatch, backoff, pause
+from ._entry import Entry, Status, status_of
+from ._errors import Closed, Error, Unavailable
 from ._replicas import log
-from ._session import Session, Sessions
+from ._session import Sessions
 
+# A registration looks for its entry this often.
 _CHECK_SECONDS = 10
+
+# A caller looks this often whether the cell has answered. A signal handler must not wait for a mutex.
+_ANSWER_LOOK_SECONDS = 0.01
 
 
 @dataclass(frozen=True)
@@ -27,56 +35,146 @@ class Instance:
     weight: int
 
 
+@dataclass
+class _Report:
+    status: Status
+    is_answered: bool = False
+    refusal: Error | None = None
+
+
 class Registration:
-    """An instance that a thread registers again whenever it is gone."""
+    """An instance that a thread keeps registered, with the status of the last report."""
 
     def __init__(self, sessions: Sessions, service: str, instance: str, fields: dict[str, Any]) -> None:
         self._sessions = sessions
-        # With the same session name, a restarted program may replace its entry at once.
-        self._name = f"{service}/{instance}"
-        self._path = f"/v1/services/{quote(service, safe='')}/{quote(instance, safe='')}"
-        self._fields = fields
+        self._entry = Entry(sessions, service, instance, fields, self._is_over)
+        self._process = os.getpid()
         self._is_closed = False
-        self._session = self._register()
+        self._reports: SimpleQueue[_Report] = SimpleQueue()
+        # Only the thread uses these: the reports that the cell does not have yet, and the last failure in the log.
+        self._unanswered: list[_Report] = []
+        self._logged = ""
+        self._refusal: Error | None = None
+        self._start()
         threading.Thread(target=self._keep, name="lockservice-registration", daemon=True).start()
 
-    def _register(self) -> Session:
-        session = self._sessions.open(self._name)
-        try:
-            session.request("PUT", self._path, self._fields)
-        except BaseException:
-            session._close(0)
-            raise
-        return session
+    def _start(self) -> None:
+        self._sessions.check_open()
+        why: object = "the cell has not answered an earlier start"
+        if not self._sessions.starts.is_in_outage():
+            try:
+                self._entry.send()
+                return
+            except BaseException as error:
+                if self._is_over() or not (isinstance(error, Error) and self._sessions.starts.outlasts(self, error)):
+                    self._entry.close(0)
+                    self._sessions.check_open()
+                    raise
+                why, self._logged = error, error.code
+        log.warning("%s is not registered yet, and the client keeps trying in the background: %s", self._entry, why)
+
+    def _is_over(self) -> bool:
+        return self._is_closed or self._sessions.is_closing() or self._process != os.getpid()
 
     def _keep(self) -> None:
-        failures = 0
-        while True:
-            if not self._session.wait_lost(min(self._sessions.lease, _CHECK_SECONDS)) and not self._is_missing():
-                continue
-            self._session._close(0)
-            if pause(backoff(failures), self._sessions.is_closing) or self._is_closed:
-                return
+        failures = 0 if self._entry.has_started else 1
+        while self._await_work(failures):
             try:
-                self._session, failures = self._register(), 0
+                self._entry.send()
             except Error as error:
-                log.warning("%s is not registered again yet: %s", self._name, error)
                 failures += 1
-            if self._is_closed:
-                self._session.close()
+                self._failed(error)
+            else:
+                failures, self._logged = 0, ""
+                self._sessions.starts.end(self)
+                self._answer(None)
+        self._sessions.starts.end(self)
+        self._entry.close(0)
 
-    def _is_missing(self) -> bool:
-        """No event tells that a twin has replaced the entry, and has then taken it along."""
-        try:
-            self._sessions.cell.request("GET", self._path.replace("/v1/", "/v1/nodes/ls/local/", 1))
-        except Error as error:
-            return isinstance(error, NotFound)
-        return False
+    def _await_work(self, failures: int) -> bool:
+        """Waits for a report, a loss, or the next look. Returns False after a close."""
+        seconds = backoff(failures) if failures else min(self._sessions.lease, _CHECK_SECONDS)
+        started, earlier = Stopwatch(), len(self._unanswered)
+        while not self._is_over() and (left := seconds - started.elapsed()) > 0:
+            with suppress(Empty):
+                self._unanswered.append(self._reports.get(timeout=min(left, LOOK_SECONDS)))
+            if len(self._unanswered) > earlier or (not failures and self._entry.is_lost()):
+                break
+        while not self._reports.empty():
+            self._unanswered.append(self._reports.get())
+        if self._unanswered:
+            self._entry.wanted = self._unanswered[-1].status
+        return not self._is_over()
+
+    def _failed(self, error: Error) -> None:
+        if self._is_over():
+            return
+        if not self._entry.has_started:
+            self._sessions.starts.outlasts(self, error)
+        if error.code != self._logged:
+            self._logged = error.code
+            log.warning("%s is not registered as wanted yet: %s", self._entry, error)
+        self._refusal = None
+        if not self._sessions.cell.is_temporary(error):
+            self._answer(error)
+
+    def _answer(self, refusal: Error | None) -> None:
+        self._refusal = refusal
+        for each in self._unanswered:
+            each.refusal, each.is_answered = refusal, True
+        self._unanswered = []
+
+    def _closed(self) -> Closed:
+        return Closed("closed", f"the registration of {self._entry} is closed; register again")
+
+    def wait_started(self, timeout: float | None = None) -> bool:
+        """Waits until the cell has registered the instance for the first time. Returns False if the timeout came first.
+
+        Raises Closed after a close, and the cell's refusal if it has refused the last attempt. The client tries on
+        after a refusal, so you may ask again.
+        """
+        started = Stopwatch()
+        while not self._entry.has_started:
+            if self._is_over():
+                raise self._closed()
+            if refusal := self._refusal:
+                raise refusal
+            if (left := (math.inf if timeout is None else timeout) - started.elapsed()) <= 0:
+                return False
+            pause(min(left, _ANSWER_LOOK_SECONDS), self._is_over)
+        return True
+
+    def report_up(self) -> None:
+        """Reports that the instance should get traffic. That overrides neither its check nor an operator's drain.
+
+        Returns when the cell has the report. Raises Unavailable after the client's timeout, or the cell's refusal. In
+        both cases the client keeps the last report, and sends it until the cell has it.
+        """
+        self._report({})
+
+    def report_down(self, reason: str) -> None:
+        """Reports that the instance does not work. See `report_up`."""
+        self._report(status_of("down", reason))
+
+    def drain(self, reason: str) -> None:
+        """Reports that the instance still works, but should get no new requests. See `report_up`."""
+        self._report(status_of("draining", reason))
+
+    def _report(self, status: Status) -> None:
+        report = _Report(status)
+        if not self._is_over():
+            self._reports.put(report)
+        pause(self._sessions.cell.timeout, lambda: report.is_answered or self._is_over(), _ANSWER_LOOK_SECONDS)
+        if not report.is_answered:
+            late = f"the cell does not have the report of {self._entry} yet; the client keeps sending it"
+            raise self._closed() if self._is_over() else Unavailable("unavailable", late)
+        if report.refusal:
+            raise report.refusal
 
     def close(self) -> None:
         """Deregisters the instance."""
         self._is_closed = True
-        self._session.close()
+        self._entry.close(self._sessions.cell.timeout)
 
     def __enter__(self) -> Registration:
         return self

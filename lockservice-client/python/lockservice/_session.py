@@ -20,6 +20,7 @@ from ._cell import BRIEF_SECONDS, Cell, Turns
 from ._clock import LOOK_SECONDS, Stopwatch, backoff, pause, spread
 from ._errors import Closed, Error, OutcomeUnknown, SessionExpired, Unavailable, without_effect
 from ._replicas import Response, log
+from ._starts import Starts
 
 # The cell's clock may be faster by this share, as its setting clock.driftPercent allows by default.
 _DRIFT = 0.16
@@ -59,8 +60,9 @@ class Block(NamedTuple):
 class Sessions:
     """The open sessions of a client."""
 
-    def __init__(self, cell: Cell, name: str, lease: float) -> None:
+    def __init__(self, cell: Cell, name: str, lease: float, start_in_background: bool) -> None:
         self.cell = cell
+        self.starts = Starts(cell, start_in_background)
         self._closing: Stopwatch | None = None
         self._name = name
         self.lease = lease

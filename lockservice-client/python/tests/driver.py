@@ -22,6 +22,7 @@ client = lockservice.Client(
     timeout=int(sys.argv[2]) / 1000,
     discover_replicas=os.environ.get("DRIVER_DISCOVERS") == "1",
     channel=os.environ.get("DRIVER_HTTP") != "1",
+    start_in_background=os.environ.get("DRIVER_BACKGROUND") == "1",
 )
 
 
@@ -96,6 +97,7 @@ def play(part: str, call: Callable[[], object]) -> None:
 
 class Commands:
     held: lockservice.Lock
+    registration: lockservice.Registration
     key: str | None = None
 
     def lock(self, name: str, wait_ms: str = "") -> object:
@@ -180,7 +182,23 @@ class Commands:
         return f"{held.token} {client.write(name, 'fenced', sequencer=held.sequencer)}"
 
     def register(self, service: str, instance: str) -> None:
-        client.register(service, instance, "10.0.0.7", 8080, tags=[instance])
+        self.registration = client.register(service, instance, "10.0.0.7", 8080, tags=[instance])
+
+    def checked(self, service: str, instance: str, port: str) -> None:
+        check = {"http": f"/{instance}", "intervalMs": 500}
+        self.registration = client.register(service, instance, "127.0.0.1", int(port), check=check, down="starting")
+
+    def started(self) -> None:
+        self.registration.wait_started()
+
+    def report(self, status: str, reason: str = "") -> None:
+        if status == "up":
+            self.registration.report_up()
+        else:
+            (self.registration.report_down if status == "down" else self.registration.drain)(reason)
+
+    def deregister(self) -> None:
+        self.registration.close()
 
     def resolve(self, service: str, tag: str) -> object:
         return (
@@ -217,6 +235,16 @@ class Commands:
     def watch(self, name: str) -> None:
         for file in client.watch(name):
             say(f"seen {file.text if file else '-'}")
+
+    def tree(self, name: str) -> None:
+        for files in client.watch_directory(name):
+            say(
+                f"files [{','.join(f'{leaf}={file.content[:4].hex()}@{file.version}' for leaf, file in files.items())}]"
+            )
+
+    def leaders(self, name: str) -> None:
+        for leader in client.watch_leader(name):
+            say(f"led by {leader.note if leader else '-'}")
 
     def ephemeral(self, path: str) -> None:
         client.session().request("PUT", path, b"")
