@@ -21,7 +21,8 @@ import (
 
 // A Client is the way to a cell, for any number of goroutines.
 type Client struct {
-	cell *cell
+	cell   *cell
+	starts starts
 	// ctx ends when Close begins.
 	ctx     context.Context
 	stop    context.CancelFunc
@@ -43,6 +44,7 @@ func New(options Options) (*Client, error) {
 		return nil, fmt.Errorf("lockservice: %w", err)
 	}
 	c := &Client{cell: newCell(options)}
+	c.starts.cell = c.cell
 	c.ctx, c.stop = context.WithCancel(context.Background())
 	c.sparing, c.stopSparing = context.WithCancel(c.cell.serving)
 	c.inUse = &struct{ *members }{c.cell.members}

@@ -146,3 +146,13 @@ func (c *Client) Leader(ctx context.Context, name string) (*Leader, error) {
 	}
 	return nil, err
 }
+
+// WatchLeader calls changed with what Leader returns, now and after each change. It may skip changes, and ends like
+// [Client.Watch].
+func (c *Client) WatchLeader(ctx context.Context, name string, changed func(*Leader) error) error {
+	if _, err := pathOf("locks", name); err != nil {
+		return err
+	}
+	read := func(ctx context.Context, _ *Response) (*Leader, error) { return c.Leader(ctx, name) }
+	return (&watch[*Leader]{client: c, path: "/v1/events?name=" + escape(name), read: read}).run(ctx, name, changed)
+}

@@ -40,6 +40,7 @@ var (
 	ErrClosed = &Error{Code: "closed", Detail: "this client is closed"}
 
 	errUnauthenticated = &Error{Code: "unauthenticated"}
+	errCompacted       = &Error{Code: "compacted"}
 	errNotEmpty        = &Error{Code: "not-empty"}
 )
 
@@ -68,6 +69,12 @@ func (e *Error) Unwrap() error {
 
 func (e *Error) because(cause error) *Error {
 	return &Error{Code: e.Code, Detail: e.Detail, cause: cause}
+}
+
+func codeOf(err error) string {
+	failed := &Error{Code: "other"}
+	errors.As(err, &failed)
+	return failed.Code
 }
 
 // advised replaces the cell's advice in a refusal of this kind. That follows the last semicolon, and is for users of HTTP.

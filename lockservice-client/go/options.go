@@ -39,6 +39,9 @@ type Options struct {
 	NoChannel bool
 	// Logf gets the failures that no call returns, and each gain and end of a leadership. The default is [log.Printf].
 	Logf func(format string, arguments ...any)
+	// StartInBackground lets the program start during an outage. After a temporary error, Register returns and goes on
+	// in the background, and the watches and Follow keep trying for their first value.
+	StartInBackground bool
 }
 
 var (

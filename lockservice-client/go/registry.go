@@ -5,7 +5,7 @@ import (
 	"errors"
 	"net/url"
 	"strings"
-	"sync/atomic"
+	"sync"
 	"time"
 )
 
@@ -20,69 +20,247 @@ type Instance struct {
 	Weight int `json:"weight,omitempty"`
 }
 
-// A Registration is an instance that the client registers again whenever it is gone.
+// A registration looks for its entry this often.
+const checkEvery = 10 * time.Second
+
+// An InstanceOption changes how [Client.RegisterWith] registers an instance.
+type InstanceOption func(*entryFields)
+
+// Down gives the instance no traffic before [Registration.ReportUp].
+func Down(reason string) InstanceOption {
+	return func(fields *entryFields) { fields.status = statusOf("down", reason) }
+}
+
+// HTTPCheck gives the instance traffic only while the cell's requests for this path succeed, such as "/health".
+func HTTPCheck(path string) InstanceOption {
+	return Check(map[string]any{"http": path})
+}
+
+// Check is any other check, with the fields of the HTTP API, such as {"tcp": true, "intervalMs": 1000}.
+func Check(check map[string]any) InstanceOption {
+	return func(fields *entryFields) { fields.Check = check }
+}
+
+type report struct {
+	status status
+	answer chan error
+}
+
+// A Registration is an instance that the client keeps registered, with the status of the last report.
 type Registration struct {
-	session atomic.Pointer[Session]
-	stop    context.CancelFunc
+	client *Client
+	entry  *entry
+	// wanted ends with the registration or the client.
+	wanted   context.Context
+	stop     context.CancelFunc
+	reported chan struct{}
+	// Only keep uses these: the reports that the cell does not have yet, and the code of the last failure in the log.
+	unanswered []report
+	logged     string
+
+	mutex sync.Mutex
+	// reports wait for their turn.
+	reports []report
+	refusal error
+	// answered is closed, and replaced, after each answer of the cell.
+	answered chan struct{}
 }
 
 // Register keeps an instance registered until you close the result or the client. The context limits only this call.
+// With [Options.StartInBackground], its deadline counts as a temporary error.
 func (c *Client) Register(ctx context.Context, service string, instance Instance) (*Registration, error) {
-	// With the same session name, a restarted program may replace its entry at once.
-	name := service + "/" + instance.ID
-	path := "/v1/services/" + escape(service) + "/" + escape(instance.ID)
-	instance.ID = ""
-	r := &Registration{}
-	register := func(ctx context.Context) error {
-		s, err := c.open(ctx, c.ctx, name, time.Time{})
-		if err != nil {
-			return err
-		}
-		if _, err := s.Do(ctx, Request{Method: "PUT", Path: path, Body: instance}); err != nil {
-			s.abandon()
-			return err
-		}
-		r.session.Store(s)
-		return nil
+	return c.RegisterWith(ctx, service, instance)
+}
+
+// RegisterWith is [Client.Register] with options, such as [HTTPCheck].
+func (c *Client) RegisterWith(
+	ctx context.Context, service string, instance Instance, options ...InstanceOption,
+) (*Registration, error) {
+	fields := entryFields{Instance: instance}
+	for _, option := range options {
+		option(&fields)
 	}
-	if err := register(ctx); err != nil {
+	e, err := newEntry(c, service, fields)
+	if err != nil {
 		return nil, err
 	}
-	var wanted context.Context
-	wanted, r.stop = context.WithCancel(c.ctx)
-	go func() {
-		for failures := 0; ; failures++ {
-			c.awaitLoss(wanted, r.session.Load(), path)
-			r.session.Load().abandon()
-			if !sleep(wanted, backoff(failures)) {
-				return
-			}
-			if err := register(wanted); err == nil {
-				failures = 0
-			} else if wanted.Err() == nil {
-				c.cell.options.Logf("lockservice: %s is not registered again yet: %v", name, err)
-			}
-		}
-	}()
+	r := &Registration{client: c, entry: e, reported: make(chan struct{}, 1), answered: make(chan struct{})}
+	if err := r.start(ctx); err != nil {
+		e.abandon()
+		return nil, err
+	}
+	r.wanted, r.stop = context.WithCancel(c.ctx)
+	go r.keep()
 	return r, nil
 }
 
-// awaitLoss also looks for the entry. No event tells that a twin has replaced it, and has then taken it along.
-func (c *Client) awaitLoss(wanted context.Context, s *Session, path string) {
-	ctx, cancel := either(wanted, s.ctx)
-	defer cancel()
-	look := Request{Method: "GET", Path: strings.Replace(path, "/v1/", "/v1/nodes/ls/local/", 1)}
-	for sleep(ctx, shorter(c.cell.options.Lease, 10*time.Second)) {
-		if _, err := c.Do(ctx, look); errors.Is(err, ErrNotFound) {
-			return
+func (r *Registration) start(ctx context.Context) error {
+	c := r.client
+	why := errors.New("the cell has not answered an earlier start")
+	if c.ctx.Err() != nil || ctx.Err() != nil || !c.starts.isInOutage() {
+		err := r.entry.send(ctx)
+		if why = err; err == context.DeadlineExceeded {
+			why = ErrUnavailable.because(err)
 		}
+		if err == nil || c.ctx.Err() != nil || ctx.Err() == context.Canceled || !c.starts.outlasts(r, why) {
+			return err
+		}
+		r.logged = codeOf(why)
+	}
+	c.cell.options.Logf(
+		"lockservice: %s is not registered yet, and the client keeps trying in the background: %v", r.entry.name, why)
+	return nil
+}
+
+func (r *Registration) keep() {
+	defer r.entry.abandon()
+	defer r.client.starts.end(r)
+	failures := 0
+	if !r.entry.hasStarted.Load() {
+		failures++
+	}
+	for r.awaitWork(failures) {
+		if err := r.entry.send(r.wanted); err == nil {
+			failures, r.logged = 0, ""
+			r.client.starts.end(r)
+			r.answer(nil)
+		} else if failures++; r.wanted.Err() == nil {
+			r.failed(err)
+		}
+	}
+}
+
+// awaitWork waits for a report, a loss, or the next look. It returns false after a close.
+func (r *Registration) awaitWork(failures int) bool {
+	pause := backoff(failures)
+	var lost <-chan struct{}
+	if failures == 0 {
+		pause, lost = shorter(r.client.cell.options.Lease, checkEvery), r.entry.session.Load().kept.Done()
+	}
+	timer := time.NewTimer(pause)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-lost:
+	case <-r.reported:
+	case <-r.wanted.Done():
+	}
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	for _, each := range r.reports {
+		r.unanswered, r.entry.wanted = append(r.unanswered, each), each.status
+	}
+	r.reports = nil
+	return r.wanted.Err() == nil
+}
+
+func (r *Registration) failed(err error) {
+	c := r.client
+	if !r.entry.hasStarted.Load() {
+		c.starts.outlasts(r, err)
+	}
+	if codeOf(err) != r.logged {
+		r.logged = codeOf(err)
+		c.cell.options.Logf("lockservice: %s is not registered as wanted yet: %v", r.entry.name, err)
+	}
+	if !c.cell.isTemporary(err) {
+		r.answer(err)
+		return
+	}
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	r.refusal = nil
+}
+
+func (r *Registration) answer(refusal error) {
+	for _, each := range r.unanswered {
+		each.answer <- refusal
+	}
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	close(r.answered)
+	r.unanswered, r.refusal, r.answered = nil, refusal, make(chan struct{})
+}
+
+func (r *Registration) closed() error {
+	return &Error{Code: ErrClosed.Code, Detail: "the registration of " + r.entry.name + " is closed; register again"}
+}
+
+// WaitStarted waits until the cell has registered the instance for the first time. It returns [ErrClosed] after a
+// close, and the cell's refusal if it has refused the last attempt. The client tries on after a refusal, so you may ask
+// again.
+func (r *Registration) WaitStarted(ctx context.Context) error {
+	for {
+		r.mutex.Lock()
+		refusal, answered := r.refusal, r.answered
+		r.mutex.Unlock()
+		switch {
+		case r.entry.hasStarted.Load():
+			return nil
+		case r.wanted.Err() != nil:
+			return r.closed()
+		case refusal != nil:
+			return refusal
+		case ctx.Err() != nil:
+			return ctx.Err()
+		}
+		select {
+		case <-answered:
+		case <-r.wanted.Done():
+		case <-ctx.Done():
+		}
+	}
+}
+
+// ReportUp reports that the instance should get traffic. That overrides neither its check nor an operator's drain.
+//
+// It returns nil when the cell has the report, [ErrUnavailable] after the client's timeout, or the cell's refusal. The
+// client keeps the last report even then, or if the context ends, and sends it until the cell has it.
+func (r *Registration) ReportUp(ctx context.Context) error {
+	return r.report(ctx, status{})
+}
+
+// ReportDown reports that the instance does not work. See [Registration.ReportUp].
+func (r *Registration) ReportDown(ctx context.Context, reason string) error {
+	return r.report(ctx, statusOf("down", reason))
+}
+
+// Drain reports that the instance still works, but should get no new requests. See [Registration.ReportUp].
+func (r *Registration) Drain(ctx context.Context, reason string) error {
+	return r.report(ctx, statusOf("draining", reason))
+}
+
+func (r *Registration) report(ctx context.Context, wanted status) error {
+	if r.wanted.Err() != nil {
+		return r.closed()
+	}
+	answer := make(chan error, 1)
+	r.mutex.Lock()
+	r.reports = append(r.reports, report{wanted, answer})
+	r.mutex.Unlock()
+	notify(r.reported)
+	timer := time.NewTimer(r.client.cell.options.Timeout)
+	defer timer.Stop()
+	select {
+	case refusal := <-answer:
+		return refusal
+	case <-r.wanted.Done():
+		return r.closed()
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-timer.C:
+		late := "the cell does not have the report of " + r.entry.name + " yet; the client keeps sending it"
+		return &Error{Code: ErrUnavailable.Code, Detail: late}
 	}
 }
 
 // Close deregisters the instance. If it returns an error, the client tries on.
 func (r *Registration) Close(ctx context.Context) error {
 	r.stop()
-	return r.session.Load().Close(ctx)
+	if s := r.entry.session.Load(); s != nil {
+		return s.Close(ctx)
+	}
+	return nil
 }
 
 // Resolve returns the instances that are up and have all these tags.

@@ -5,18 +5,23 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"reflect"
 	"time"
 )
 
 // A watch notices a replica that hangs soon after this time.
 const poll = 5 * time.Second
 
-// A watch polls the path of a file's events or of a service.
+// A watch polls the path of events or of a service.
 type watch[T any] struct {
 	client *Client
 	path   string
 	// read gets the first page, and each that tells of a change.
 	read func(context.Context, *Response) (T, error)
+	// snapshot keeps a value for the comparison with the next, because the program may change it. The default is its JSON.
+	snapshot func(T) any
+	// isLoadDue makes the watch begin again. It may be nil.
+	isLoadDue func() bool
 	// query continues after the last poll. It is empty if the watch has to begin again.
 	query string
 	data  string
@@ -27,8 +32,9 @@ func (w *watch[T]) run(ctx context.Context, name string, changed func(T) error) 
 	c := w.client
 	polling, cancel := either(ctx, c.ctx)
 	defer cancel()
-	// The program may change what it gets, so the comparison uses a text.
-	for failures, seen := 0, ""; ; {
+	defer c.starts.end(w)
+	var seen any
+	for failures := 0; ; {
 		wasPolling := w.query != ""
 		isRead, err := w.next(polling)
 		if err == nil && wasPolling {
@@ -40,15 +46,23 @@ func (w *watch[T]) run(ctx context.Context, name string, changed func(T) error) 
 		case c.ctx.Err() != nil:
 			return ErrClosed
 		case isRead:
-			if text, _ := json.Marshal(w.value); string(text) != seen {
-				seen = string(text)
+			if kept := w.keep(); !reflect.DeepEqual(kept, seen) {
+				seen = kept
+				c.starts.end(w)
 				if err := changed(w.value); err != nil {
 					return err
 				}
 			}
 			// In a slow cell the next poll takes several changes at once, so that watches do not crowd out keep-alives.
 			sleep(polling, shorter(2*time.Duration(c.cell.roundTrip.Load()), poll))
-		case err != nil && !wasPolling && !(seen != "" && c.cell.isTemporary(err)):
+		case err != nil && seen == nil:
+			if !c.starts.outlasts(w, err) {
+				return err
+			}
+			c.cell.options.Logf("lockservice: the watch of %s has not begun yet: %v", name, err)
+			failures++
+			sleep(polling, backoff(failures))
+		case err != nil && !wasPolling && !c.cell.isTemporary(err):
 			return err
 		case err != nil:
 			if !wasPolling || failures > 0 {
@@ -62,6 +76,14 @@ func (w *watch[T]) run(ctx context.Context, name string, changed func(T) error) 
 			}
 		}
 	}
+}
+
+func (w *watch[T]) keep() any {
+	if w.snapshot != nil {
+		return w.snapshot(w.value)
+	}
+	text, _ := json.Marshal(w.value)
+	return string(text)
 }
 
 // next polls once, and reads the value if it may have changed.
@@ -90,5 +112,8 @@ func (w *watch[T]) next(ctx context.Context) (isRead bool, err error) {
 		}
 	}
 	w.query, w.data = fmt.Sprintf("&since=%d", page.Revision), data
+	if w.isLoadDue != nil && w.isLoadDue() {
+		w.query = ""
+	}
 	return isRead, nil
 }

@@ -11,6 +11,7 @@ import (
 	"log"
 	"os"
 	"runtime"
+	"sort"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -23,16 +24,17 @@ import (
 )
 
 var (
-	client     *lockservice.Client
-	held       atomic.Pointer[lockservice.Lock]
-	unknownKey atomic.Pointer[string]
+	client       *lockservice.Client
+	held         atomic.Pointer[lockservice.Lock]
+	registration atomic.Pointer[lockservice.Registration]
+	unknownKey   atomic.Pointer[string]
 )
 
 func main() {
 	var err error
 	client, err = lockservice.New(lockservice.Options{
 		Lease: ms(os.Args[1]), Timeout: ms(os.Args[2]), NoDiscovery: os.Getenv("DRIVER_DISCOVERS") != "1",
-		NoChannel: os.Getenv("DRIVER_HTTP") == "1",
+		NoChannel: os.Getenv("DRIVER_HTTP") == "1", StartInBackground: os.Getenv("DRIVER_BACKGROUND") == "1",
 	})
 	if err != nil {
 		log.Fatal(err)
@@ -121,8 +123,28 @@ func run(ctx context.Context, verb, name, second, third string) (any, error) {
 		return fmt.Sprint(lock.Token, " ", version), err
 	case "register":
 		instance := lockservice.Instance{ID: second, Address: "10.0.0.7", Port: 8080, Tags: []string{second}}
-		_, err := client.Register(ctx, name, instance)
-		return "ok", err
+		return "ok", keep(client.Register(ctx, name, instance))
+	case "checked":
+		port, _ := strconv.Atoi(third)
+		instance := lockservice.Instance{ID: second, Address: "127.0.0.1", Port: port}
+		check := lockservice.Check(map[string]any{"http": "/" + second, "intervalMs": 500})
+		return "ok", keep(client.RegisterWith(ctx, name, instance, check, lockservice.Down("starting")))
+	case "started":
+		return "ok", registration.Load().WaitStarted(ctx)
+	case "report":
+		return "ok", report(ctx, name, second)
+	case "deregister":
+		return "ok", registration.Load().Close(ctx)
+	case "tree":
+		return "ok", client.WatchDirectory(ctx, name, printFiles)
+	case "leaders":
+		return "ok", client.WatchLeader(ctx, name, func(leader *lockservice.Leader) error {
+			if leader == nil {
+				leader = &lockservice.Leader{Note: "-"}
+			}
+			_, err := fmt.Println("led by", leader.Note)
+			return err
+		})
 	case "resolve":
 		instances, err := client.Resolve(ctx, name, second)
 		var found []string
@@ -175,6 +197,33 @@ func run(ctx context.Context, verb, name, second, third string) (any, error) {
 		return strings.TrimSpace(string(response.Body)), nil
 	}
 	return nil, errors.New("no such command")
+}
+
+func keep(registered *lockservice.Registration, err error) error {
+	if err == nil {
+		registration.Store(registered)
+	}
+	return err
+}
+
+func report(ctx context.Context, status, reason string) error {
+	switch status {
+	case "up":
+		return registration.Load().ReportUp(ctx)
+	case "down":
+		return registration.Load().ReportDown(ctx, reason)
+	}
+	return registration.Load().Drain(ctx, reason)
+}
+
+func printFiles(files map[string]lockservice.File) error {
+	var all []string
+	for leaf, file := range files {
+		all = append(all, fmt.Sprintf("%s=%.4x@%s", leaf, file.Content, file.Version))
+	}
+	sort.Strings(all)
+	_, err := fmt.Println("files [" + strings.Join(all, ",") + "]")
+	return err
 }
 
 func lock(ctx context.Context, name, waitMs string) (any, error) {
