@@ -1,5 +1,5 @@
 'use strict';
-// Watches of files and of services.
+// Watches of files, directories, leaders and services.
 
 const { isDeepStrictEqual } = require('node:util');
 const { anyOf, backoffMs, pause, spreadMs } = require('./clock.js');
@@ -11,11 +11,14 @@ const POLL_MS = 5_000;
  * Polls `path` until the signal aborts or the client closes. Yields what `read` makes of its first page and of each page that tells of a change.
  * @template T @param {import('./sessions.js').Sessions} sessions @param {{name: string, path: string}} what @param {AbortSignal | undefined} given
  * @param {(page: import('./index.d.ts').Reply, signal: AbortSignal) => Promise<T> | T} read
+ * @param {{copy?: (value: T) => T, isLoadDue?: () => boolean}} more
  */
-async function* changes(sessions, { name, path }, given, read) {
+async function* changes(sessions, { name, path }, given, read, { copy = structuredClone, isLoadDue } = {}) {
     sessions.closing.throwIfAborted();
     const { signal, unlink } = anyOf(given, sessions.closing);
     const headers = { accept: 'application/json' };
+    const start = {};
+    /** @type {T[] | undefined} */
     let seen;
     try {
         for (let query = '', data, failures = 0; !signal.aborted;) {
@@ -32,24 +35,27 @@ async function* changes(sessions, { name, path }, given, read) {
                 }
                 if (query) failures = 0;
                 if (!query || page.json.events?.length !== 0) current = [await read(page, signal)];
-                query = `&since=${page.json.revision}`;
+                query = isLoadDue?.() ? '' : `&since=${page.json.revision}`;
                 data = page.headers['lockservice-data'];
             } catch (error) {
                 if (signal.aborted) return;
-                if (!query && !(seen && cell.isTemporary(error))) throw error;
-                if (!query || failures > 0) cell.settings.log(`the watch of ${name} begins again: ${error}`);
+                if (!query && !(seen ? cell.isTemporary(error) : sessions.starts.outlasts(start, error))) throw error;
+                const state = seen ? 'begins again' : 'has not begun yet';
+                if (!query || failures > 0) cell.settings.log(`the watch of ${name} ${state}: ${error}`);
                 query = '';
                 await pause(++failures === 1 ? spreadMs() : backoffMs(failures), [signal]);
             }
             // The program may change what it gets, for example sort it.
-            const copy = structuredClone(current);
-            if (current.length === 0 || isDeepStrictEqual(copy, seen)) continue;
-            seen = copy;
+            const kept = current.map((each) => copy(each));
+            if (current.length === 0 || isDeepStrictEqual(kept, seen)) continue;
+            seen = kept;
+            sessions.starts.end(start);
             yield current[0];
             // In a slow cell the next poll takes several changes at once, so that watches do not crowd out keep-alives.
             await pause(Math.min(2 * cell.roundTripMs, POLL_MS), [signal]);
         }
     } finally {
+        sessions.starts.end(start);
         unlink();
     }
 }

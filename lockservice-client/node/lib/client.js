@@ -3,18 +3,16 @@
 
 const { pathOf } = require('./cell.js');
 const { changes } = require('./changes.js');
-const { backoffMs, pause } = require('./clock.js');
+const { Directory } = require('./directory.js');
 const { Candidacy } = require('./election.js');
 const { advised, hasCode } = require('./errors.js');
+const { Registration } = require('./registry.js');
 const { Sessions } = require('./sessions.js');
 const { Settings } = require('./settings.js');
 const { acquire } = require('./wait.js');
 const { Work, lockOf } = require('./work.js');
 
 /** @import * as Api from './index.d.ts' */
-
-/** How often a registration looks for its entry. */
-const CHECK_MS = 10_000;
 
 /** In this view, a name that was only locked is missing. */
 const FILES_VIEW = { 'lockservice-view': 'files' };
@@ -79,6 +77,13 @@ class Client {
         return holder ? { client: holder.client, note: holder.note, token: holder.token } : null;
     }
 
+    /** @type {Api.Client['watchLeader']} */
+    async *watchLeader(name, { signal: given } = {}) {
+        pathOf('locks', name);
+        const what = { name, path: `/v1/events?name=${encodeURIComponent(name)}` };
+        yield* changes(this.#sessions, what, given, (_, signal) => this.leader(name, { signal }));
+    }
+
     /** @type {Api.Client['session']} */
     session({ signal: given } = {}) {
         return this.#sessions.untilClosing(given, async (signal) => {
@@ -92,50 +97,8 @@ class Client {
     }
 
     /** @type {Api.Client['register']} */
-    async register(service, { id, ...body }, { signal: given } = {}) {
-        if (!id) throw new TypeError('give the instance an id');
-        const path = `/v1/services/${encodeURIComponent(service)}/${encodeURIComponent(id)}`;
-        const unwanted = new AbortController();
-        /** @type {import('./session.js').Session} */
-        let session;
-        const close = () => {
-            unwanted.abort();
-            return session.close();
-        };
-        const register = async (/** @type {AbortSignal} */ signal, isBackground = false) => {
-            // With the same session name, a restarted program may replace its entry at once.
-            session = await this.#sessions.open({ signal, isBackground }, `${service}/${id}`);
-            session.atExit = close;
-            await session.request('PUT', path, { body, signal, isBackground }).catch((error) => {
-                session.close(true);
-                throw error;
-            });
-        };
-        await this.#sessions.untilClosing(given, register);
-        // No event tells that a twin has replaced the entry, and has then taken it along.
-        const isMissing = (/** @type {AbortSignal} */ signal) =>
-            this.#cell.request('GET', path.replace('/v1/', '/v1/nodes/ls/local/'), { signal, isBackground: true }).then(
-                () => false,
-                (error) => hasCode(error, 'no-such-node'),
-            );
-        const keep = async (/** @type {AbortSignal} */ signal) => {
-            for (let failures = 0; !signal.aborted;) {
-                await pause(Math.min(this.#cell.settings.leaseMs, CHECK_MS), [signal, session.signal], true);
-                if (signal.aborted || !(session.signal.aborted || (await isMissing(signal)))) continue;
-                session.close(true);
-                await pause(backoffMs(failures), [signal], true);
-                try {
-                    await register(signal, true);
-                    failures = 0;
-                } catch (error) {
-                    if (!signal.aborted)
-                        this.#cell.settings.log(`${service}/${id} is not registered again yet: ${error}`);
-                    failures++;
-                }
-            }
-        };
-        this.#sessions.untilClosing(unwanted.signal, keep).catch(close);
-        return { close };
+    async register(service, instance, options = {}) {
+        return new Registration(this.#sessions, service, instance).begin(options);
     }
 
     /** @type {Api.Client['resolve']} */
@@ -197,6 +160,18 @@ class Client {
         pathOf('files', name);
         const what = { name, path: `/v1/events?name=${encodeURIComponent(name)}` };
         yield* changes(this.#sessions, what, given, (_, signal) => this.read(name, { signal }).catch(nullIfMissing));
+    }
+
+    /** @type {Api.Client['watchDirectory']} */
+    async *watchDirectory(directory, { signal: given } = {}) {
+        const copy = new Directory(this.#cell, directory);
+        yield* changes(
+            this.#sessions,
+            { name: directory, path: copy.eventsPath },
+            given,
+            (page, signal) => copy.read(page.json, signal),
+            { copy: (files) => new Map(files), isLoadDue: () => copy.isLoadDue() },
+        );
     }
 
     /** @type {Api.Client['request']} */

@@ -27,12 +27,17 @@ export interface ClientOptions {
     discoverReplicas?: boolean | undefined;
     /** With `false`, all requests go by plain HTTP instead of over one WebSocket. Each waiting one then takes a connection. */
     channel?: boolean | undefined;
+    /**
+     * With `true`, the program can start during an outage. After a temporary error, `register` resolves and goes on in the
+     * background, and watches and `follow` keep trying for their first value.
+     */
+    startInBackground?: boolean | undefined;
     /** Gets the failures that no call reports, and each gain and end of a leadership; by default `console.warn`. */
     log?: ((message: string) => void) | undefined;
 }
 
 export interface Abortable {
-    /** Ends the call. It then rejects with the signal's reason, but `elect`, `watch` and `follow` just end. */
+    /** Ends the call. It then rejects with the signal's reason, but `elect`, the watches and `follow` just end. */
     signal?: AbortSignal | undefined;
 }
 
@@ -119,6 +124,26 @@ export interface Leader {
     token: number;
 }
 
+/** How the cell checks an instance. Give one of the first five fields. The HTTP API describes all. */
+export interface Check {
+    /** A path that must answer a GET with a status from 200 to 299, such as `/health`. */
+    http?: string | undefined;
+    https?: string | undefined;
+    /** A service that gRPC's health protocol must report as serving; empty for the whole server. */
+    grpc?: string | undefined;
+    grpcs?: string | undefined;
+    /** The port must accept a connection. */
+    tcp?: boolean | undefined;
+    headers?: Record<string, string> | undefined;
+    /** By default that of the instance. */
+    port?: number | undefined;
+    intervalMs?: number | undefined;
+    timeoutMs?: number | undefined;
+    /** How many attempts in a row make the instance up, and how many make it down. */
+    passes?: number | undefined;
+    failures?: number | undefined;
+}
+
 /** A program that offers a service. */
 export interface Instance {
     id: string;
@@ -128,9 +153,32 @@ export interface Instance {
     metadata?: Record<string, string> | undefined;
     /** Its share of the load; by default 1. */
     weight?: number | undefined;
+    /** It gets traffic only while the cell's checks succeed. */
+    check?: Check | undefined;
+}
+
+export interface RegisterOptions extends Abortable {
+    /** With this reason, the instance gets no traffic before `reportUp`. */
+    down?: string | undefined;
 }
 
 export interface Registration {
+    /**
+     * Resolves when the cell has registered the instance for the first time. Rejects with `closed` after a close, and with the cell's
+     * refusal if it has refused the last attempt. The client tries on after a refusal, so you may ask again.
+     */
+    started(options?: Abortable): Promise<void>;
+    /**
+     * Reports that the instance should get traffic. That overrides neither its check nor an operator's drain.
+     *
+     * Resolves when the cell has the report. Rejects with `unavailable` after the client's timeout, or with the cell's refusal. The
+     * client keeps the last report even then, or if the signal aborts, and sends it until the cell has it.
+     */
+    reportUp(options?: Abortable): Promise<void>;
+    /** Reports that the instance does not work. See `reportUp`. */
+    reportDown(reason: string, options?: Abortable): Promise<void>;
+    /** Reports that the instance still works, but should get no new requests. See `reportUp`. */
+    drain(reason: string, options?: Abortable): Promise<void>;
     /** Deregisters the instance. */
     close(): Promise<void>;
 }
@@ -174,10 +222,12 @@ export class Client {
     elect(name: string, lead: (lock: Lock) => unknown, options?: ElectionOptions): Promise<void>;
     /** Who leads an election now. */
     leader(name: string, options?: Abortable): Promise<Leader | null>;
+    /** Yields what `leader` resolves to, now and after each change. It may skip changes. */
+    watchLeader(name: string, options?: Abortable): AsyncGenerator<Leader | null, void, void>;
     /** Opens a session for requests of your own, such as for ephemeral files. */
     session(options?: Abortable): Promise<Session>;
     /** Keeps an instance registered until you close the result, or the program ends. */
-    register(service: string, instance: Instance, options?: Abortable): Promise<Registration>;
+    register(service: string, instance: Instance, options?: RegisterOptions): Promise<Registration>;
     /** The instances that are up and have all these tags. */
     resolve(
         service: string,
@@ -198,6 +248,11 @@ export class Client {
     list(directory: string, options?: Abortable): Promise<string[]>;
     /** Yields the file now and after each change, or null while it is missing. It may skip versions. */
     watch(name: string, options?: Abortable): AsyncGenerator<File | null, void, void>;
+    /**
+     * Yields all files below a directory by their relative names, now and after each change. It may skip changes. A missing directory has
+     * no files. The changes of a transaction appear together. The client keeps all these files in memory, so do not change them.
+     */
+    watchDirectory(directory: string, options?: Abortable): AsyncGenerator<Map<string, File>, void, void>;
     /** Sends any request of the HTTP API, with retries. */
     request(method: string, path: string, options?: RequestOptions): Promise<Reply>;
     /**

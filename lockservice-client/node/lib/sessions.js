@@ -7,6 +7,7 @@ const { BRIEF_MS, Cell } = require('./cell.js');
 const { anyOf, bothOf, pause, sharedController, stopwatch } = require('./clock.js');
 const { closed, hasCode, withoutEffect } = require('./errors.js');
 const { Session } = require('./session.js');
+const { Starts } = require('./starts.js');
 
 /** @typedef {import('./cell.js').Options} Options */
 /** @typedef {import('./work.js').Work} Work */
@@ -36,6 +37,7 @@ class Sessions {
     /** @param {import('./settings.js').Settings} settings */
     constructor(settings) {
         this.cell = new Cell(settings, new WeakRef(this));
+        this.starts = new Starts(this.cell);
     }
 
     /**

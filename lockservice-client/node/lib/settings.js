@@ -78,6 +78,7 @@ class Settings {
         }
         this.discoverReplicas = options.discoverReplicas ?? true;
         this.channel = options.channel ?? true;
+        this.startInBackground = options.startInBackground ?? false;
         this.log = options.log ?? ((/** @type {string} */ message) => console.warn(`lockservice: ${message}`));
         this.#authority = options.authority || variable('AUTHORITY');
         this.#certificate = options.certificate || variable('CERTIFICATE');

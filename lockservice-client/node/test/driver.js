@@ -14,12 +14,15 @@ const client = new Client({
     timeoutMs: Number(process.argv[3]),
     discoverReplicas: process.env.DRIVER_DISCOVERS === '1',
     channel: process.env.DRIVER_HTTP !== '1',
+    startInBackground: process.env.DRIVER_BACKGROUND === '1',
 });
 const ended = new AbortController();
 const { signal } = ended;
 
 /** @type {import('../lib/index.js').Lock} */
 let held;
+/** @type {import('../lib/index.js').Registration} */
+let registration;
 /** @type {string | undefined} */
 let unknownKey;
 
@@ -118,8 +121,17 @@ const commands = {
         const { token, sequencer } = held;
         return `${token} ${await client.write(name, 'fenced', { sequencer })}`;
     },
-    register: async (service, id) =>
-        void (await client.register(service, { id, address: '10.0.0.7', port: 8080, tags: [id] })),
+    async register(service, id) {
+        registration = await client.register(service, { id, address: '10.0.0.7', port: 8080, tags: [id] });
+    },
+    async checked(service, id, port) {
+        const instance = { id, address: '127.0.0.1', port: Number(port), check: { http: `/${id}`, intervalMs: 500 } };
+        registration = await client.register(service, instance, { down: 'starting' });
+    },
+    started: () => registration.started(),
+    report: (status, reason) =>
+        status === 'up' ? registration.reportUp() : registration[status === 'down' ? 'reportDown' : 'drain'](reason),
+    deregister: () => registration.close(),
     async resolve(service, tag) {
         return `[${(await client.resolve(service, { tags: [tag] })).map((each) => `${each.id}@${each.address}:${each.port}`)}]`;
     },
@@ -149,6 +161,17 @@ const commands = {
     list: async (name) => `[${await client.list(name)}]`,
     async watch(name) {
         for await (const file of client.watch(name, { signal })) console.log(`seen ${file?.content ?? '-'}`);
+    },
+    async tree(name) {
+        for await (const files of client.watchDirectory(name, { signal })) {
+            const all = [...files].map(
+                ([leaf, file]) => `${leaf}=${file.content.toString('hex', 0, 4)}@${file.version}`,
+            );
+            console.log(`files [${all}]`);
+        }
+    },
+    async leaders(name) {
+        for await (const leader of client.watchLeader(name, { signal })) console.log(`led by ${leader?.note ?? '-'}`);
     },
     ephemeral: async (path) => void (await (await client.session()).request('PUT', path, { body: Buffer.alloc(0) })),
     get: async (path) => (await client.request('GET', path)).body.toString().trim(),
