@@ -38,6 +38,7 @@ final class OperatedCell implements AutoCloseable {
         configureHiddenReplica(replica);
         replica.configure(
                 "quotas: {principalSessions: 120, directoryContentBytes: 1000, lockWaiters: " + MOST_WAITERS + "}");
+        replica.configure("checks: {allowedNetworks: [127.0.0.0/8]}");
         start();
     }
 

@@ -10,6 +10,7 @@ import io.lockservice.process.Programs;
 import io.lockservice.process.RunningProgram;
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,6 +43,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RollingDeploymentsTest {
     /** These words mark the program on its page, and begin its output. */
     static final String LEADS = "leads from";
+
+    /** The same for the service with a check. */
+    static final String SERVES = "serves on port";
 
     private static final String ELECTION = "/ls/local/app/leader";
     private static final String POSITION = "/ls/local/app/position";
@@ -114,6 +118,28 @@ class RollingDeploymentsTest {
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void twentyDeploymentsOfAServer(Server server) throws Exception {
         deploy(server, 20);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PYTHON", "GO", "NODE"})
+    void thePrintedServicePassesItsCheckAndDrainsBeforeItStops(Language language) throws Exception {
+        List<String> command = install(language, printed(language, SERVES));
+        RunningProgram service = new RunningProgram(Language.program(command, Map.of("LOCKSERVICE_CELL", cell.url())));
+        running.add(service);
+        String port = service.await(SERVES + " (\\d+)");
+        String instance = "/v1/services/shop/shop-" + port;
+        until(
+                "it is up",
+                () -> cell.get(instance).at("/instance/status").asText().equals("up"));
+        assertEquals("/health", cell.get(instance).at("/instance/check/http").asText());
+
+        service.process().toHandle().destroy();
+        until(
+                "it drains",
+                () -> cell.get(instance).at("/instance/status").asText().equals("draining"));
+        URI.create("http://127.0.0.1:" + port + "/health").toURL().openStream().close();
+        assertEquals(0, service.exitStatus(), () -> service.rest().toString());
+        assertEquals(List.of(), cell.sessions());
     }
 
     private void deploy(Server server, int deployments) throws Exception {

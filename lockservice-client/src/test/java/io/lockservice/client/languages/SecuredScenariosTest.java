@@ -216,8 +216,9 @@ class SecuredScenariosTest {
                 .results()
                 .filter(block -> block.group(1).equals(kind))
                 .map(block -> block.group(2))
-                // That program runs until it is stopped.
-                .filter(code -> !code.contains(RollingDeploymentsTest.LEADS))
+                // Those programs run until they are stopped.
+                .filter(code ->
+                        !code.contains(RollingDeploymentsTest.LEADS) && !code.contains(RollingDeploymentsTest.SERVES))
                 .toList();
     }
 
