@@ -33,6 +33,10 @@ import java.util.regex.Pattern;
  * leader NAME                    the leader's note, which is its language, or "-"
  * fenced NAME                    writes with the last sequencer, even if that lock is lost; the token and the version
  * register SERVICE ID            with the id as a tag
+ * checked SERVICE ID PORT        registers 127.0.0.1 as down, with the reason "starting" and a check of the path /ID
+ * started                        waits until the last registration has begun
+ * report STATUS [REASON]         for the last registration
+ * deregister
  * resolve SERVICE TAG            [ID@ADDRESS:PORT]
  * follow SERVICE                 prints "follows ID" for each instance, again and again
  * read NAME                      the content and the version
@@ -40,6 +44,8 @@ import java.util.regex.Pattern;
  * delete NAME [VERSION]          whether there was a node
  * list NAME                      [NAME,NAME]
  * watch NAME                     prints "seen CONTENT", or "seen -"
+ * tree DIRECTORY                 prints "files [NAME=HEX@VERSION,...]", with the first four bytes of each
+ * leaders NAME                   prints "led by NOTE", or "led by -"
  * ephemeral PATH                 sends a PUT in a new session
  * get PATH                       the body
  * further                        how many attempts were not the first of their call. Not in Java
@@ -48,7 +54,8 @@ import java.util.regex.Pattern;
  * </pre>
  *
  * <p>The scenarios put their faults between a driver and the addresses that it is given. So a library learns other replicas only if the
- * variable DRIVER_DISCOVERS is 1. If DRIVER_HTTP is 1, Python, Go and Node use no channel.
+ * variable DRIVER_DISCOVERS is 1. If DRIVER_HTTP is 1, Python, Go and Node use no channel. If DRIVER_BACKGROUND is 1, a library starts in
+ * the background.
  *
  * <p>The driver of lockctl has only work, hold, stand, elect, register, follow, read, watch and close. It prints no result for hold, stand
  * and register.

@@ -6,9 +6,11 @@ import io.lockservice.CellException;
 import io.lockservice.CellFile;
 import io.lockservice.Endpoint;
 import io.lockservice.Hold;
+import io.lockservice.InstanceOption;
 import io.lockservice.Leader;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
+import io.lockservice.Registration;
 import io.lockservice.UnknownOutcomeException;
 import io.lockservice.WriteOption;
 import java.io.BufferedReader;
@@ -20,10 +22,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -35,12 +40,14 @@ final class JavaDriver {
     private final LockService cell;
     private final AtomicReference<@Nullable UnknownOutcomeException> unknown = new AtomicReference<>();
     private volatile @Nullable Hold held;
+    private volatile @Nullable Registration registration;
 
     private JavaDriver(long leaseMs, long timeoutMs) {
         cell = LockService.builder()
                 .lease(Duration.ofMillis(leaseMs))
                 .timeout(Duration.ofMillis(timeoutMs))
                 .discoverReplicas("1".equals(System.getenv("DRIVER_DISCOVERS")))
+                .startInBackground("1".equals(System.getenv("DRIVER_BACKGROUND")))
                 .connect();
     }
 
@@ -84,7 +91,23 @@ final class JavaDriver {
             case "release" -> held().close();
             case "elect" -> cell.elect(name, this::lead, LockOption.note("java"));
             case "register" ->
-                cell.register(name, Endpoint.of(second, "10.0.0.7", 8080).withTags(second));
+                registration = cell.register(
+                        name, Endpoint.of(second, "10.0.0.7", 8080).withTags(second));
+            case "checked" ->
+                registration = cell.register(
+                        name,
+                        Endpoint.of(second, "127.0.0.1", Integer.parseInt(third)),
+                        InstanceOption.check(Map.of("http", "/" + second, "intervalMs", 500)),
+                        InstanceOption.down("starting"));
+            case "started" -> await(registration().started());
+            case "report" -> await(report(name, second));
+            case "deregister" -> registration().close();
+            case "tree" -> cell.watchDirectory(name, JavaDriver::printFiles);
+            case "leaders" ->
+                cell.watchLeader(
+                        name,
+                        leader ->
+                                OUT.println("led by " + leader.map(Leader::note).orElse("-")));
             case "watch" ->
                 cell.watch(
                         name,
@@ -128,6 +151,36 @@ final class JavaDriver {
 
     private Hold held() {
         return Objects.requireNonNull(held);
+    }
+
+    private Registration registration() {
+        return Objects.requireNonNull(registration);
+    }
+
+    private CompletableFuture<Void> report(String status, String reason) {
+        return switch (status) {
+            case "up" -> registration().reportUp();
+            case "down" -> registration().reportDown(reason);
+            default -> registration().drain(reason);
+        };
+    }
+
+    private static void await(CompletableFuture<Void> answer) {
+        try {
+            answer.join();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof CellException cause ? cause : failed;
+        }
+    }
+
+    private static void printFiles(Map<String, CellFile> files) {
+        List<String> all = new ArrayList<>();
+        files.forEach((leaf, file) -> {
+            byte[] content = file.content();
+            all.add(leaf + "=" + HexFormat.of().formatHex(content, 0, Math.min(4, content.length)) + "@"
+                    + file.version());
+        });
+        OUT.println("files [" + String.join(",", all) + "]");
     }
 
     private long lock(String name, String waitMs) throws InterruptedException {

@@ -3,11 +3,14 @@ package io.lockservice.client.languages;
 import static io.lockservice.client.testkit.LockServiceCell.await;
 import static io.lockservice.process.Capability.LINUX;
 import static io.lockservice.process.Waiting.until;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.sun.net.httpserver.HttpServer;
 import io.lockservice.api.PercentText;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
@@ -18,7 +21,10 @@ import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Needs;
 import io.lockservice.process.Programs;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,6 +80,7 @@ class ScenariosTest {
     void start(@TempDir Path directory) throws IOException {
         cell = new CellProcesses(directory, "-XX:+UseSerialGC");
         cell.configure("http: {allowedHosts: [cell]}");
+        cell.configure("checks: {allowedNetworks: [127.0.0.0/8]}");
         prepare(cell);
         cell.startAll();
         operator = LockServiceClient.connect(ClientOptions.of(cell.urls()).operationTimeoutMs(PATIENT.toMillis()));
@@ -93,8 +101,21 @@ class ScenariosTest {
     }
 
     private Drivers drivers(String urls, Duration lease, Duration timeout) throws Exception {
+        return drivers(urls, lease, timeout, false);
+    }
+
+    private Drivers drivers(String urls, Duration lease, Duration timeout, boolean startsInBackground)
+            throws Exception {
         return new Drivers(new Driver.Settings(
-                lease, timeout, Map.of("LOCKSERVICE_CELL", urls, "DRIVER_HTTP", usesChannel() ? "" : "1")));
+                lease,
+                timeout,
+                Map.of(
+                        "LOCKSERVICE_CELL",
+                        urls,
+                        "DRIVER_HTTP",
+                        usesChannel() ? "" : "1",
+                        "DRIVER_BACKGROUND",
+                        startsInBackground ? "1" : "")));
     }
 
     private Drivers drivers(Duration lease) throws Exception {
@@ -338,6 +359,253 @@ class ScenariosTest {
                 until("it replaces an entry that is gone", () -> isRegistered(driver));
             });
         }
+    }
+
+    /** The instance with any status, or a missing node. */
+    private static JsonNode instance(Object id) {
+        for (JsonNode each : get("/v1/services/" + service() + "?status=any").get("instances")) {
+            if (each.get("id").asText().equals(id.toString())) {
+                return each;
+            }
+        }
+        return MissingNode.getInstance();
+    }
+
+    private static String status(Object id) {
+        JsonNode instance = instance(id);
+        return (instance.path("status").asText() + " " + instance.path("reason").asText()).strip();
+    }
+
+    private static JsonNode send(Operation operation, JsonObject body) {
+        return await(operator.execute(operation.json(body))).json();
+    }
+
+    /** Registers an instance in a session of this client name, and returns the session. */
+    private static String occupy(String id, String client) {
+        JsonObject fields = JsonObject.of("client", client, "leaseMs", LONG.toMillis());
+        String session =
+                send(Operation.post("/v1/sessions"), fields).get("session").asText();
+        send(
+                Operation.put("/v1/services/" + service() + "/" + id).header("Lockservice-Session", session),
+                JsonObject.of("address", "10.0.0.8", "port", 80));
+        return session;
+    }
+
+    private static void end(String session) {
+        await(operator.execute(Operation.delete("/v1/sessions/" + session)));
+    }
+
+    @Test
+    void anInstanceHasACheckAndKeepsItsLastReport() throws Exception {
+        Set<String> broken = ConcurrentHashMap.newKeySet();
+        HttpServer health = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        health.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(
+                        broken.contains(exchange.getRequestURI().getPath()) ? 500 : 200, -1);
+            }
+        });
+        health.start();
+        try (Drivers drivers = drivers(LONG)) {
+            drivers.each(driver -> {
+                String id = driver.language.toString();
+                assertEquals(
+                        "ok",
+                        driver.ask(
+                                "checked",
+                                service(),
+                                id,
+                                Integer.toString(health.getAddress().getPort())));
+                assertEquals("ok", driver.ask("started"));
+                assertEquals("down starting", status(id));
+                assertEquals("ok", driver.ask("report", "up"));
+                until("its check passes", () -> status(id).equals("up"));
+                broken.add("/" + id);
+                until("its check fails", () -> status(id).matches("down .*500.*"));
+
+                assertEquals("ok", driver.ask("report", "down", "😀".repeat(300)));
+                assertEquals("down " + "😀".repeat(256), status(id));
+                assertEquals("ok", driver.ask("report", "draining", "stopping"));
+                assertEquals("draining stopping", status(id));
+                end(instance(id).get("session").asText());
+                assertEquals("draining stopping", until("it is back", () -> status(id), found -> !found.isEmpty()));
+                assertEquals("ok", driver.ask("deregister"));
+                assertEquals("", status(id));
+                assertEquals("error closed", driver.ask("report", "up"));
+            });
+        } finally {
+            health.stop(0);
+        }
+    }
+
+    @Test
+    @Tag("clients")
+    void theLastReportOutlastsLostRepliesAndTakesNoEntryFromASuccessor() throws Exception {
+        try (Relay relay = new Relay(cell.urls());
+                Drivers drivers = drivers(relay.urls(), LONG, SHORT)) {
+            drivers.each(driver -> driver.askUntil("ok"::equals, "register", service(), driver.language.toString()));
+            relay.set(Relay.Fault.REPLIES_LOST);
+            drivers.each(driver -> {
+                assertEquals("error unavailable", driver.ask("report", "down", "old"));
+                assertEquals("error unavailable", driver.ask("report", "draining", "new"));
+                assertEquals("down old", status(driver.language), "it has sent a second request beside the first");
+            });
+            relay.set(Relay.Fault.NONE);
+            drivers.each(driver -> {
+                String id = driver.language.toString();
+                until("the cell has the last report", () -> status(id).equals("draining new"));
+                // Java notices a successor only at its next look.
+                if (driver.language != Language.JAVA) {
+                    String successor = occupy(id, service() + "/" + id);
+                    assertEquals("error node-exists", driver.ask("report", "down", "replaced"));
+                    assertEquals("up", status(id));
+                    end(successor);
+                    until("it is back", () -> status(id).equals("down replaced"));
+                }
+            });
+        }
+    }
+
+    @Test
+    void aServiceStartsDuringAnOutageOnlyWithTheOption() throws Exception {
+        try (Balancer line = new Balancer();
+                Drivers plain = drivers(line.url(), LONG, SHORT);
+                Drivers drivers = drivers(line.url(), LONG, SHORT, true)) {
+            plain.each(driver -> {
+                driver.send("register", service(), "plain");
+                driver.send("watch", name(driver, "file"));
+            });
+            drivers.each(ScenariosTest::startInOutage);
+            plain.each(driver -> {
+                assertEquals("error unavailable", driver.awaitResult("register", 0));
+                assertEquals("error unavailable", driver.awaitResult("watch", 0));
+            });
+            Map<Driver, String> rivals = new ConcurrentHashMap<>();
+            drivers.each(driver -> rivals.put(driver, occupy("taken-" + driver.language, "rival")));
+
+            line.leadTo(cell.urls());
+            drivers.each(driver -> {
+                List.of("seen -", "files []", "led by -", "follows taken-" + driver.language)
+                        .forEach(driver::awaitLine);
+                until("it has the report", () -> status(driver.language).equals("draining early"));
+                // A refusal fails a first try, but not a start that is in the background.
+                assertEquals("error node-exists", driver.awaitResult("started", 1));
+                assertEquals("error node-exists", driver.ask("register", service(), "taken-" + driver.language));
+                end(requireNonNull(rivals.get(driver)));
+                driver.askUntil("ok"::equals, "started");
+                assertEquals("up", status("taken-" + driver.language));
+                assertEquals("", status("closed-" + driver.language));
+            });
+        }
+    }
+
+    private static void startInOutage(Driver driver) throws Exception {
+        driver.send("watch", name(driver, "file"));
+        driver.send("tree", name(driver, "directory"));
+        driver.send("leaders", name(driver, "election"));
+        driver.send("follow", service());
+        assertEquals("ok", driver.ask("register", service(), driver.language.toString()));
+        assertEquals("error unavailable", driver.ask("report", "draining", "early"));
+        assertEquals("ok", driver.ask("register", service(), "closed-" + driver.language));
+        assertEquals("ok", driver.ask("deregister"));
+        assertEquals("error closed", driver.ask("started"));
+        assertEquals("ok", driver.ask("register", service(), "taken-" + driver.language));
+        driver.send("started");
+        if (driver.language != Language.JAVA) {
+            // The later registrations have not waited for the timeout.
+            driver.await(".*(has not answered an earlier start)", 1);
+            driver.await(".*(has not begun yet)", 3);
+        }
+    }
+
+    @Test
+    void aProgramWatchesADirectoryAndALeader() throws Exception {
+        try (Drivers drivers = drivers(LONG)) {
+            drivers.each(driver -> {
+                String directory = name(driver, "directory");
+                driver.send("tree", directory);
+                driver.awaitLine("files []");
+                String text = "a ü=c3b6@" + driver.ask("write", directory + "/a ü", "ö");
+                driver.awaitLine("files [" + text + "]");
+                driver.ask("lock", directory + "/lock");
+                Operation write = Operation.put(path("files", driver, "directory/deep/b") + "?parents=true");
+                await(operator.execute(write.withBody(Buffer.buffer(new byte[] {-1, 0}))));
+                driver.ask("write", directory + "/empty", "");
+                String found = driver.await("files .*,(deep/b=ff00@\\S+,empty=@\\S+)]$", 0);
+                assertEquals("true", driver.ask("delete", directory + "/a ü"));
+                driver.awaitLine("files [" + found + "]");
+                await(operator.execute(Operation.delete(path("nodes", driver, "directory") + "?recursive=true")));
+                driver.await("(files \\[])", 1);
+                assertEquals(List.of(), driver.program.all("^files .*(lock=)"));
+                put(driver, "no directory");
+                int earlier = driver.results("tree").size();
+                driver.send("tree", name(driver, "file"));
+                assertEquals("error not-a-directory", driver.awaitResult("tree", earlier));
+                driver.send("leaders", name(drivers.all().get(0), "election"));
+                driver.awaitLine("led by -");
+            });
+            Driver first = drivers.all().get(0);
+            Driver second = drivers.all().get(1);
+            first.send("elect", name(first, "election"));
+            drivers.each(driver -> driver.awaitLine("led by " + first.language));
+            second.send("elect", name(first, "election"));
+            assertEquals(0, first.end());
+            Drivers.each(
+                    drivers.all().subList(1, drivers.all().size()),
+                    driver -> driver.awaitLine("led by " + second.language));
+        }
+    }
+
+    /** The large files spread a load over several pages, between which the transactions go on. */
+    @Test
+    void aWatchOfADirectoryShowsOnlyWholeTransactions() throws Exception {
+        String directory = "/ls/local/pairs-" + tests;
+        for (int i = 0; i < 12; i++) {
+            Operation write = Operation.put("/v1/files" + directory + "/large-" + i + "?parents=true");
+            await(operator.execute(write.withBody(Buffer.buffer("x".repeat(200_000)))));
+        }
+        writePair(directory, "0");
+        try (Drivers drivers = drivers(LONG)) {
+            drivers.each(driver -> driver.send("tree", directory));
+            for (int i = 1;
+                    drivers.all().stream()
+                            .anyMatch(each -> each.program.all("^(files) ").size() < 5);
+                    i++) {
+                writePair(directory, Integer.toString(i));
+            }
+            writePair(directory, "end");
+            drivers.each(driver -> {
+                driver.await("files .(a=656e64)", 0);
+                for (String files : driver.program.all("^files .(.*).$")) {
+                    assertTrue(files.matches("a=(\\w+)@[^,]+(,large-[^,]+){12},z=\\1@[^,]+"), files);
+                }
+            });
+        }
+    }
+
+    /** No event tells of that, so this takes until the next load, a minute after the first. */
+    @Test
+    @Tag("clients")
+    void aWatchOfADirectoryDropsAFileThatHasBecomeUnreadable() throws Exception {
+        try (Drivers drivers = drivers(LONG)) {
+            drivers.each(driver -> {
+                driver.ask("write", name(driver, "directory/hidden"), "1");
+                driver.send("tree", name(driver, "directory"));
+                driver.await("files .(hidden)=", 0);
+                send(
+                        Operation.put(path("acls", driver, "directory/hidden")),
+                        JsonObject.of("read", "nobody", "write", null, "change", null));
+                driver.awaitLine("files []");
+            });
+        }
+    }
+
+    private static void writePair(String directory, String content) {
+        JsonArray writes = new JsonArray();
+        for (String leaf : List.of("/a", "/z")) {
+            writes.add(JsonObject.of("op", "write", "name", directory + leaf, "content", content));
+        }
+        send(Operation.post("/v1/txn"), JsonObject.of("then", writes));
     }
 
     @Test
