@@ -85,6 +85,24 @@ class DaemonSignalsTest extends CommandTest {
     }
 
     @Test
+    void theWatchdogDoesNotTakeASignalForTheEndOfLockctl() throws Exception {
+        RunningProgram lockctl = start(LOCK + " --forward-signal HUP", DAEMON);
+        lockctl.await("begun");
+        ProcessHandle watchdog = lockctl.process()
+                .children()
+                .filter(each -> each.info().commandLine().orElse("").contains("watchdog"))
+                .findFirst()
+                .orElseThrow();
+        for (String signal : List.of("CHLD", "HUP", "TERM", "CONT")) {
+            Programs.run(List.of("kill", "-" + signal, Long.toString(watchdog.pid())));
+        }
+        lockctl.signal("HUP");
+        lockctl.await("got HUP");
+        assertTrue(watchdog.info().command().orElse("").endsWith("sh"));
+        assertStopsAtTerm(lockctl);
+    }
+
+    @Test
     void signalsThatJavaUsesEndNothing() throws Exception {
         RunningProgram lockctl = start(LOCK, DAEMON);
         lockctl.await("begun");

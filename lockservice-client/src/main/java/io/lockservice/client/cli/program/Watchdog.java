@@ -12,8 +12,12 @@ import org.jspecify.annotations.Nullable;
  * crash, and the program would run on without its lock. The shell learns of that death from the end of its input.
  */
 final class Watchdog {
-    /** It ignores all signals, because one to the whole group is meant for the others. Each line names the program's first process. */
+    /**
+     * It ignores all signals, because one to the whole group is meant for the others. Each line names the program's first process. Only the
+     * end of the input may end {@code read}: in dash a trap for CHLD would too, and in bash the variable TMOUT.
+     */
     private static final String SCRIPT = "n=0; while [ $((n += 1)) -le 64 ]; do command trap '' $n 2> /dev/null; done; "
+            + "trap - CHLD; unset TMOUT; "
             + "while read -r line; do first=$line; done; exec \"$@\" $first";
 
     /** An agent or a debugger's port in these must not start again. */
