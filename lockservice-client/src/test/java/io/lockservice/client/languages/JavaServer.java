@@ -7,6 +7,7 @@ import io.lockservice.Hold;
 import io.lockservice.LockService;
 import io.lockservice.WriteOption;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ record JavaServer(LockService cell, Path gate) {
         LockService cell = LockService.builder().timeout(Duration.ofMinutes(1)).connect();
         JavaServer payments = new JavaServer(cell, Path.of(arguments[0]));
         ExecutorService requests = Executors.newCachedThreadPool();
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(requests);
         server.createContext("/", request -> {
             try (request) {

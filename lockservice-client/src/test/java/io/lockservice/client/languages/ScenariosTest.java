@@ -24,6 +24,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -398,7 +399,7 @@ class ScenariosTest {
     @Test
     void anInstanceHasACheckAndKeepsItsLastReport() throws Exception {
         Set<String> broken = ConcurrentHashMap.newKeySet();
-        HttpServer health = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer health = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         health.createContext("/", exchange -> {
             try (exchange) {
                 exchange.sendResponseHeaders(
