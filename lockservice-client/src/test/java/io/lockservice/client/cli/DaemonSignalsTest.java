@@ -57,6 +57,16 @@ class DaemonSignalsTest extends CommandTest {
         assertStopsAtTerm(lockctl);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {LOCK, REGISTER})
+    void aShellThatDiesOfTheSignalLeavesNothingBehind(String line) throws Exception {
+        RunningProgram lockctl = start(line + " --forward-signal HUP", "sh -c 'echo process $$; exec sleep 600'; true");
+        List<String> foreground = List.of(orphan(lockctl));
+        lockctl.signal("HUP");
+        assertEquals(129, lockctl.exitStatus());
+        assertEquals(List.of(), Running.alive(foreground));
+    }
+
     @Test
     void aCandidateWithoutACommandDropsTheSignal() throws Exception {
         String hold = run("acquire", NAME, "--lease", "1h").done().out().strip();

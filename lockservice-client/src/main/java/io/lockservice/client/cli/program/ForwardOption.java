@@ -43,7 +43,7 @@ public final class ForwardOption {
                 GuardedProgram program = current.get();
                 try {
                     if (program != null) {
-                        program.forward(name);
+                        program.forward(name, number);
                     }
                 } catch (IOException failure) {
                     console.note("the command did not get " + name + "; send it to the command yourself ("

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,7 @@ public final class GuardedProgram {
     private final CompletableFuture<Void> lost;
     private final Processes processes = new Processes();
     private final Watchdog watchdog;
+    private final Set<Integer> forwarded = ConcurrentHashMap.newKeySet();
     private volatile Process process;
     private volatile Witness witness;
     private volatile boolean stopped;
@@ -147,13 +150,20 @@ public final class GuardedProgram {
         }
     }
 
-    /** Lets what the program has left in the background outlive this process. Waits for a stop that has begun. */
+    /**
+     * Lets what the program has left in the background outlive this process. Waits for a stop that has begun. But a shell that has died of a
+     * forwarded signal has left its foreground process behind too, so then this stops all.
+     */
     public synchronized void leave() {
+        if (!process.isAlive() && forwarded.contains(status() - Signals.STATUS_BASE)) {
+            stopInOrder();
+        }
         watchdog.dismiss();
     }
 
     /** Sends a signal to the first process of the program, also during a stop. */
-    void forward(String signal) throws IOException {
+    void forward(String signal, int number) throws IOException {
+        forwarded.add(number);
         if (!stopped) {
             forgetForwardedSignal();
         }
