@@ -13,7 +13,7 @@ public final class LockServices {
      * Closing the service leaves the client open.
      *
      * @param sessions the options of the session that holds the locks. Service registrations have separate sessions, which use only the
-     *     lease, the grace period and the metadata of these options
+     *     lease and the metadata of these options
      */
     public static LockService over(LockServiceClient client, SessionOptions sessions) {
         return over(client, sessions, "");

@@ -16,9 +16,13 @@ import io.lockservice.client.registry.ServiceInstance;
 import io.lockservice.spi.Options;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** The calls for services. Each registration and each follower has its own {@link NameRegistry}, and ends with it. Confined to the loop. */
 record Services(Calls calls, SessionOptions sessions) {
+    /** The cell keeps a session through an outage. With a new one, an instance would be down until its check has run again. */
+    private static final long GRACE_MS = TimeUnit.DAYS.toMillis(1);
+
     Pending<Registration> register(String service, Endpoint at, List<InstanceOption> options) {
         InstanceJson.check(service);
         InstanceJson.check(at.id());
@@ -60,7 +64,7 @@ record Services(Calls calls, SessionOptions sessions) {
     private NameRegistry registry(String name) {
         SessionOptions options = SessionOptions.describedBy(name)
                 .withLeaseMs(sessions.leaseMs())
-                .withGraceMs(sessions.graceMs())
+                .withGraceMs(GRACE_MS)
                 .withMetadata(sessions.metadata());
         return NameRegistry.of(calls.client, options, 1);
     }

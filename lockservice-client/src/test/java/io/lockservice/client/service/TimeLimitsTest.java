@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.CellException;
 import io.lockservice.CellTransaction;
+import io.lockservice.Endpoint;
 import io.lockservice.Hold;
 import io.lockservice.LockBusyException;
 import io.lockservice.LockLostException;
@@ -352,6 +353,15 @@ class TimeLimitsTest {
         ThreadLock.Held held = program.get(locks.lock(NAME)::hold);
         program.run(() -> held.lock().onLost(told::release));
         assertLeftToTheLease(beginToClose(locks, told::tryAcquire));
+    }
+
+    @Test
+    void aRegistrationKeepsItsSessionThroughALongOutage() {
+        program.finish(own.async().register("web", Endpoint.of("a", "10.0.0.7", 80)), 5);
+        Session session = program.client.sessions().iterator().next();
+        program.network(ReplicaMode.SILENT);
+        program.pass(5 * LEASE_MS);
+        assertEquals(Session.State.JEOPARDY, session.state());
     }
 
     @Test

@@ -114,8 +114,9 @@ class LockServiceAutoConfigurationTest {
         ApplicationContextRunner watching = application
                 .withPropertyValues("lockservice.client.operation-timeout=1ms")
                 .withBean(Watching.class);
-        watching.run(context -> assertTrue(advice(new NoLeaderFailureAnalyzer().analyze(context.getStartupFailure()))
-                .contains("lockservice.start-in-background=true")));
+        watching.run(context -> assertTrue(
+                advice(new NoLeaderFailureAnalyzer().analyze(Objects.requireNonNull(context.getStartupFailure())))
+                        .contains("lockservice.start-in-background=true")));
         watching.withPropertyValues("lockservice.start-in-background=true")
                 .run(context -> assertNull(context.getStartupFailure()));
     }
