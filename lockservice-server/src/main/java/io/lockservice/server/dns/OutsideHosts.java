@@ -64,10 +64,16 @@ final class OutsideHosts {
         this.nanoClock = nanoClock;
     }
 
-    /** The addresses of a host whose name ends with a dot. Empty if its domain is not allowed, the lookup fails, or a limit is reached. */
-    Future<List<InetAddress>> addressesOf(String host) {
+    /**
+     * The addresses of a host whose name ends with a dot. Empty if its domain is not allowed, the lookup fails, or a limit is reached.
+     *
+     * @param zone the cell's zone that lacks or hides the host; null if it is in none. Only a domain within that zone allows the lookup, as
+     *     while some of its names are still in Consul
+     */
+    Future<List<InetAddress>> addressesOf(String host, @Nullable String zone) {
         String name = DnsLabel.fold(host);
-        if (domains.stream().noneMatch(each -> Zones.isWithin(name, each))) {
+        if (domains.stream()
+                .noneMatch(each -> Zones.isWithin(name, each) && (zone == null || Zones.isWithin(each, zone)))) {
             return UNKNOWN;
         }
         Known last = known.get(name);

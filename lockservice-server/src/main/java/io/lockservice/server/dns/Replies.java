@@ -49,15 +49,15 @@ record Replies(Answers answers, OutsideHosts outside, int maxUdpBytes) {
     /** Resolvers must not cache these addresses, because the cell is no authority for them. */
     private Future<Answers.Answer> withOutsideAddresses(Answers.Answer answer, DnsQuery query) {
         String host = answer.openAlias();
-        // Only the cell may say what its own names mean, also those that it hides.
-        if (host == null || answers.zones().find(host) != null) {
+        if (host == null) {
             return Future.succeededFuture(answer);
         }
         DnsRecordType type = query.<DnsRecord>recordAt(DnsSection.QUESTION).type();
-        if (!Answers.isForAddress(type)) {
+        Zones.@Nullable Found own = answers.zones().find(host);
+        if (!Answers.isForAddress(type) || (own != null && !(own.place() instanceof Zone.Place.Nothing))) {
             return Future.succeededFuture(answer);
         }
-        return outside.addressesOf(host)
+        return outside.addressesOf(host, own == null ? null : own.zone().apex())
                 .map(found -> answer.and(
                         found.stream()
                                 .filter(each -> (each instanceof Inet4Address) == type.equals(DnsRecordType.A))

@@ -37,8 +37,8 @@ final class HostNamesTest {
     private final List<Promise<List<InetAddress>>> lookups = new ArrayList<>();
     private Promise<Void> patience = Promise.promise();
     private long nanos;
-    private final OutsideHosts outside =
-            new OutsideHosts(List.of("corp.test", "example.com"), this::lookUp, () -> patience.future(), () -> nanos);
+    private final OutsideHosts outside = new OutsideHosts(
+            List.of("corp.test", "example.com", "node.consul"), this::lookUp, () -> patience.future(), () -> nanos);
     private final Replies replies =
             new Replies(directory.answers(new SplittableRandom(1)), outside, Edns.SAFE_PAYLOAD_BYTES);
 
@@ -146,23 +146,23 @@ final class HostNamesTest {
     @Test
     void aSlowResolverHoldsUpOnlySoManyQueries() {
         for (int i = 0; i < OutsideHosts.MAX_WAITING_QUERIES; i++) {
-            assertFalse(outside.addressesOf("h" + i % OutsideHosts.MAX_LOOKUPS + ".corp.test.")
+            assertFalse(outside.addressesOf("h" + i % OutsideHosts.MAX_LOOKUPS + ".corp.test.", null)
                     .isComplete());
         }
-        assertEquals(List.of(), outside.addressesOf("h1.corp.test.").result());
+        assertEquals(List.of(), outside.addressesOf("h1.corp.test.", null).result());
         resolverFinds("10.0.0.9");
-        assertFalse(outside.addressesOf("new.corp.test.").isComplete());
-        assertEquals(List.of(), outside.addressesOf("newer.corp.test.").result());
+        assertFalse(outside.addressesOf("new.corp.test.", null).isComplete());
+        assertEquals(List.of(), outside.addressesOf("newer.corp.test.", null).result());
     }
 
     @Test
     void theCacheDropsItsOldestHost() {
         for (int i = 0; i <= OutsideHosts.MAX_HOSTS; i++) {
-            outside.addressesOf("h" + i + ".corp.test.");
+            outside.addressesOf("h" + i + ".corp.test.", null);
             resolverFinds("10.0.0.9");
         }
-        assertTrue(outside.addressesOf("h1.corp.test.").isComplete());
-        assertFalse(outside.addressesOf("h0.corp.test.").isComplete());
+        assertTrue(outside.addressesOf("h1.corp.test.", null).isComplete());
+        assertFalse(outside.addressesOf("h0.corp.test.", null).isComplete());
     }
 
     @Test
@@ -182,6 +182,14 @@ final class HostNamesTest {
                 Messages.lines(send(DB, A, Age.STALE).result(), DnsSection.ANSWER)
                         .get(2));
         assertEquals(List.of(), asked);
+    }
+
+    @Test
+    void aDomainWithinAZoneAllowsTheNamesThatTheCellLacks() throws Exception {
+        directory.add("db", "a", "n1.node.consul", 5432, 1);
+        Future<List<String>> reply = ask(DB, A);
+        resolverFinds("10.0.0.9");
+        assertEquals(List.of(DB + " 0 CNAME n1.node.consul.", "n1.node.consul. 0 A 10.0.0.9"), reply.result());
     }
 
     @Test
