@@ -178,8 +178,8 @@ class LockServiceExampleTest {
         following.close();
         web.close();
         service.close();
-        printed.await("web-1 is at 10.0.0.7:8080");
         printed.await("1 instances");
+        printed.await("web-1 is at 10.0.0.7:8080");
     }
 
     @Test
