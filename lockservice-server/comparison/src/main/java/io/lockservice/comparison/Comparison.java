@@ -8,6 +8,7 @@ import io.lockservice.comparison.system.Certificates;
 import io.lockservice.comparison.system.Profiler;
 import io.lockservice.comparison.system.Removal;
 import io.lockservice.comparison.system.Servers;
+import io.lockservice.comparison.system.SlowSyncs;
 import io.lockservice.comparison.turn.Rotation;
 import io.lockservice.comparison.workload.Settings;
 import java.io.IOException;
@@ -61,6 +62,9 @@ final class Comparison {
     @Option(names = "--share", paramLabel = "CORES", description = "for each server in scaling; default 0.15")
     private double share = 0.15;
 
+    @Option(names = "--sync-ms", paramLabel = "NUMBER", description = "added to each sync in disk; default 5")
+    private double syncMs = 5;
+
     @Option(names = "--patience", paramLabel = "MINUTES", description = "the most that one turn may take; default 7")
     private int patienceMinutes = 7;
 
@@ -99,6 +103,7 @@ final class Comparison {
                     output.directory().resolve("package"),
                     scratch,
                     output.results(),
+                    new SlowSyncs(syncMs),
                     profiles ? Profiler.install(scratch) : new Profiler(null));
             prepare(plan, parts);
             List<Part> failed = new ArrayList<>();
@@ -119,8 +124,9 @@ final class Comparison {
     }
 
     private void check() {
-        if (turns < 1 || storms < 1 || seconds <= 0 || size < 0 || patienceMinutes < 1) {
-            throw new IllegalArgumentException("--turns, --storms, --seconds, --size and --patience must be above 0");
+        if (turns < 1 || storms < 1 || seconds <= 0 || syncMs <= 0 || size < 0 || patienceMinutes < 1) {
+            throw new IllegalArgumentException(
+                    "--turns, --storms, --seconds, --sync-ms, --size and --patience must be above 0");
         }
         if (share < LEAST_SHARE) {
             throw new IllegalArgumentException("--share must be at least " + LEAST_SHARE);
@@ -140,6 +146,9 @@ final class Comparison {
         }
         if (products.stream().anyMatch(Product::isCell)) {
             Distribution.install(sources, plan.home());
+        }
+        if (parts.contains(Part.DISK)) {
+            plan.slowSyncs().check();
         }
         if (parts.stream().anyMatch(Part::usesTls)) {
             new Certificates(plan.scratch()).create(Servers.VOTERS);

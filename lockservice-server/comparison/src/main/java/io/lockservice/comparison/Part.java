@@ -8,6 +8,8 @@ import java.util.Locale;
 enum Part {
     PLAIN,
     TLS,
+    DISK,
+    HTTP,
     STORM,
     RESTART,
     REGISTRY,
@@ -20,6 +22,7 @@ enum Part {
         return switch (this) {
             case PLAIN -> List.of(Product.LOCKSERVICE, Product.ETCD, Product.ZOOKEEPER, Product.ZOOKEEPER_PORT);
             case STORM -> List.of(Product.LOCKSERVICE, Product.BORINGSSL, Product.ETCD, Product.ZOOKEEPER);
+            case HTTP -> List.of(Product.LOCKSERVICE, Product.ETCD, Product.CONSUL);
             case REGISTRY -> List.of(Product.LOCKSERVICE, Product.CONSUL);
             default -> List.of(Product.LOCKSERVICE, Product.ETCD, Product.ZOOKEEPER);
         };

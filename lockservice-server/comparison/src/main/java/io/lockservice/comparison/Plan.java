@@ -1,6 +1,7 @@
 package io.lockservice.comparison;
 
 import io.lockservice.comparison.system.Profiler;
+import io.lockservice.comparison.system.SlowSyncs;
 import io.lockservice.comparison.workload.Settings;
 import java.nio.file.Path;
 
@@ -14,6 +15,7 @@ import java.nio.file.Path;
  * @param home where that server was installed
  * @param scratch has the certificates and the servers' data
  * @param results the file to which the figures are added
+ * @param slowSyncs for the part {@code disk}
  */
 record Plan(
         Settings settings,
@@ -24,4 +26,5 @@ record Plan(
         Path home,
         Path scratch,
         Path results,
+        SlowSyncs slowSyncs,
         Profiler profiler) {}

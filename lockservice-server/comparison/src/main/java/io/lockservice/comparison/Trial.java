@@ -2,6 +2,8 @@ package io.lockservice.comparison;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.comparison.etcd.Etcd;
+import io.lockservice.comparison.http.HttpLock;
+import io.lockservice.comparison.http.HttpProgramme;
 import io.lockservice.comparison.load.Disk;
 import io.lockservice.comparison.load.Participants;
 import io.lockservice.comparison.lockservice.Cell;
@@ -17,11 +19,13 @@ import io.lockservice.comparison.system.CompilerTime;
 import io.lockservice.comparison.system.Deployment;
 import io.lockservice.comparison.system.Java;
 import io.lockservice.comparison.system.Servers;
+import io.lockservice.comparison.system.SlowSyncs;
 import io.lockservice.comparison.turn.Rotation;
 import io.lockservice.comparison.turn.Turns;
 import io.lockservice.comparison.workload.Journal;
 import io.lockservice.comparison.workload.Programme;
 import io.lockservice.comparison.workload.Site;
+import io.lockservice.comparison.workload.SlowDisk;
 import io.lockservice.comparison.workload.Stage;
 import io.lockservice.comparison.zookeeper.CellPort;
 import io.lockservice.comparison.zookeeper.Ensemble;
@@ -77,7 +81,8 @@ record Trial(Plan plan, Part part, Product product) {
                     plan.results());
             journal.measure(Subject.DISK, size -> Map.of(Figure.SYNC_MS, Disk.syncMs(plan.scratch())));
             Servers servers = servers();
-            try (Cluster cluster = Cluster.start(servers, plan.profiler(), plan.scratch())) {
+            try (Cluster cluster = Cluster.start(
+                    servers, plan.profiler(), part == Part.DISK ? plan.slowSyncs() : SlowSyncs.NONE, plan.scratch())) {
                 measure(new Stage(cluster, plan.settings(), journal, turns), servers);
             }
             return journal.isComplete() ? 0 : 1;
@@ -110,7 +115,12 @@ record Trial(Plan plan, Part part, Product product) {
 
     private void measure(Stage stage, Servers servers) throws Exception {
         if (!(servers instanceof Deployment deployment)) {
-            RegistryProgramme.ofConsul(stage, (Consul) servers);
+            Consul consul = (Consul) servers;
+            if (part == Part.HTTP) {
+                new HttpProgramme(stage, HttpLock.CONSUL, consul.httpPorts()).run();
+            } else {
+                RegistryProgramme.ofConsul(stage, consul);
+            }
             return;
         }
         try (Participants participants = new Participants(deployment)) {
@@ -120,6 +130,12 @@ record Trial(Plan plan, Part part, Product product) {
             switch (part) {
                 case PLAIN -> programme.plain();
                 case TLS -> programme.tls();
+                case DISK -> new SlowDisk(stage, site, Disk.syncMs(plan.scratch(), plan.slowSyncs())).run();
+                case HTTP ->
+                    (servers instanceof Etcd etcd
+                                    ? new HttpProgramme(stage, HttpLock.ETCD, etcd.httpPorts())
+                                    : new HttpProgramme(stage, HttpLock.CELL, ((Cell) servers).httpPorts()))
+                            .run();
                 case STORM -> programme.storm();
                 case RESTART -> programme.restart();
                 case REGISTRY -> RegistryProgramme.ofCell(stage, (Cell) servers);

@@ -115,6 +115,11 @@ public final class Etcd implements Deployment {
         return etcd;
     }
 
+    /** The ports of the JSON gateway. */
+    public List<Integer> httpPorts() {
+        return http;
+    }
+
     private static String name(int index) {
         return "server-" + (index + 1);
     }

@@ -6,6 +6,7 @@ import io.lockservice.comparison.system.Cluster;
 import io.lockservice.comparison.system.CompilerTime;
 import io.lockservice.comparison.system.Java;
 import io.lockservice.comparison.system.Profiler;
+import io.lockservice.comparison.system.SlowSyncs;
 import java.io.BufferedWriter;
 import java.io.File;
 import java.io.IOException;
@@ -34,7 +35,7 @@ record Build(Cell cell, Cluster cluster, Process clients) implements AutoCloseab
                 ClientProgram.class.getName(),
                 Integer.toString(clients)));
         cell.httpPorts().forEach(port -> command.add("http://127.0.0.1:" + port));
-        Cluster cluster = Cluster.start(cell, new Profiler(null), home);
+        Cluster cluster = Cluster.start(cell, new Profiler(null), SlowSyncs.NONE, home);
         return new Build(
                 cell,
                 cluster,

@@ -1,6 +1,7 @@
 package io.lockservice.comparison.registry;
 
 import io.lockservice.comparison.lockservice.Cell;
+import io.lockservice.comparison.system.Calls;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
@@ -33,7 +34,7 @@ final class CellRegistry implements Registry {
 
     @Override
     public void prepare(Calls calls) {
-        Put open = new Put("/v1/sessions", Map.of(), JsonObject.of("leaseMs", 3_600_000));
+        Calls.Json open = new Calls.Json("/v1/sessions", Map.of(), JsonObject.of("leaseMs", 3_600_000));
         JsonObject opened = calls.send(HttpMethod.POST, httpPorts().get(0), open)
                 .await()
                 .body()
@@ -42,15 +43,15 @@ final class CellRegistry implements Registry {
     }
 
     @Override
-    public Put register(String service, String id, String address, int port) {
-        return new Put(lookup(service) + "/" + id, session, JsonObject.of("address", address, "port", port));
+    public Calls.Json register(String service, String id, String address, int port) {
+        return new Calls.Json(lookup(service) + "/" + id, session, JsonObject.of("address", address, "port", port));
     }
 
     @Override
-    public Put registerChecked(String service, String id, int port, String path) {
+    public Calls.Json registerChecked(String service, String id, int port, String path) {
         JsonObject check =
                 JsonObject.of("http", path, "intervalMs", 1_000 * CHECK_SECONDS, "timeoutMs", 1_000 * TIMEOUT_SECONDS);
-        return new Put(
+        return new Calls.Json(
                 lookup(service) + "/" + id,
                 Map.of(),
                 JsonObject.of("address", "127.0.0.1", "port", port, "check", check));

@@ -1,5 +1,6 @@
 package io.lockservice.comparison.registry;
 
+import io.lockservice.comparison.system.Calls;
 import io.lockservice.comparison.system.Http;
 import io.lockservice.comparison.system.Ports;
 import io.lockservice.comparison.system.Servers;
@@ -90,16 +91,16 @@ public final class Consul implements Registry, Servers {
 
     /** Writes to the catalog directly, which is quicker than through an agent. */
     @Override
-    public Put register(String service, String id, String address, int port) {
+    public Calls.Json register(String service, String id, String address, int port) {
         JsonObject instance = JsonObject.of("ID", service + id, "Service", service, "Address", address, "Port", port);
-        return new Put(
+        return new Calls.Json(
                 "/v1/catalog/register",
                 Map.of(),
                 JsonObject.of("Node", "external", "Address", "127.0.0.1", "Service", instance));
     }
 
     @Override
-    public Put registerChecked(String service, String id, int port, String path) {
+    public Calls.Json registerChecked(String service, String id, int port, String path) {
         JsonObject check = JsonObject.of(
                 "HTTP",
                 "http://127.0.0.1:" + port + path,
@@ -107,7 +108,7 @@ public final class Consul implements Registry, Servers {
                 CHECK_SECONDS + "s",
                 "Timeout",
                 TIMEOUT_SECONDS + "s");
-        return new Put(
+        return new Calls.Json(
                 "/v1/agent/service/register",
                 Map.of(),
                 JsonObject.of("ID", service + id, "Name", service, "Port", port, "Check", check));

@@ -1,7 +1,7 @@
 package io.lockservice.comparison.registry;
 
-import io.lockservice.comparison.load.Usage;
 import io.lockservice.comparison.result.Figure;
+import io.lockservice.comparison.system.Calls;
 import io.lockservice.comparison.system.Cluster;
 import io.lockservice.comparison.system.Waiting;
 import io.lockservice.comparison.workload.Rates;
@@ -12,9 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
-import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /** Takes the figures of one registry whose servers run. Requests go to the servers in turn. */
@@ -29,7 +27,7 @@ record Measured(Registry registry, Cluster cluster, Calls calls, AtomicInteger c
         return registry.httpPorts().get(number % registry.httpPorts().size());
     }
 
-    private Future<?> put(int number, Registry.Put put) {
+    private Future<?> put(int number, Calls.Json put) {
         return calls.send(HttpMethod.PUT, port(number), put);
     }
 
@@ -62,7 +60,8 @@ record Measured(Registry registry, Cluster cluster, Calls calls, AtomicInteger c
         if (count(WEB) != INSTANCES) {
             throw new IOException(registry.name() + " does not return all instances");
         }
-        return lookups(
+        return Rates.of(
+                cluster,
                 seconds,
                 (times, endNanos) -> Calls.repeat(open, i -> System.nanoTime() - endNanos < 0, i -> {
                     long beginNanos = System.nanoTime();
@@ -72,22 +71,11 @@ record Measured(Registry registry, Cluster cluster, Calls calls, AtomicInteger c
     }
 
     Map<Figure, Double> dns(int open, double seconds) {
-        return lookups(
+        return Rates.of(
+                cluster,
                 seconds,
                 (times, endNanos) ->
                         DnsLookups.ask(registry.dnsPorts(), registry.dnsName(WEB), INSTANCES, open, endNanos, times));
-    }
-
-    private Map<Figure, Double> lookups(double seconds, BiConsumer<Histogram, Long> load) {
-        Histogram times = new ConcurrentHistogram(3);
-        Usage before = Usage.now(cluster);
-        load.accept(times, System.nanoTime() + (long) (seconds * TimeUnit.SECONDS.toNanos(1)));
-        Usage used = Usage.now(cluster).since(before);
-        Map<Figure, Double> figures = Rates.cores(used);
-        figures.putAll(Rates.times(times));
-        figures.put(Figure.PER_SECOND, times.getTotalCount() / seconds);
-        figures.put(Figure.COMPILING_PERCENT, used.compilingPercent());
-        return figures;
     }
 
     private int count(String service) {

@@ -1,9 +1,8 @@
 package io.lockservice.comparison.registry;
 
+import io.lockservice.comparison.system.Calls;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
-import java.util.Map;
 
 /** The requests of one registry. All instances are at 127.0.0.1, unless a method says otherwise. */
 interface Registry {
@@ -12,9 +11,6 @@ interface Registry {
 
     /** How long a check may take. */
     int TIMEOUT_SECONDS = 2;
-
-    /** A {@code PUT}. */
-    record Put(String path, Map<String, String> headers, JsonObject body) {}
 
     String name();
 
@@ -26,10 +22,10 @@ interface Registry {
     default void prepare(Calls calls) {}
 
     /** Registers an instance without a check, or changes it. */
-    Put register(String service, String id, String address, int port);
+    Calls.Json register(String service, String id, String address, int port);
 
     /** Registers an instance that the server which gets this request, or the leader, checks by HTTP. */
-    Put registerChecked(String service, String id, int port, String path);
+    Calls.Json registerChecked(String service, String id, int port, String path);
 
     /** The path that returns the healthy instances of a service. */
     String lookup(String service);

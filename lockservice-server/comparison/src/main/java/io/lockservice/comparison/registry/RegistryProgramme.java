@@ -4,6 +4,7 @@ import io.lockservice.comparison.load.Usage;
 import io.lockservice.comparison.lockservice.Cell;
 import io.lockservice.comparison.result.Figure;
 import io.lockservice.comparison.result.Subject;
+import io.lockservice.comparison.system.Calls;
 import io.lockservice.comparison.system.Client;
 import io.lockservice.comparison.workload.Rates;
 import io.lockservice.comparison.workload.Stage;
@@ -29,7 +30,7 @@ public final class RegistryProgramme {
     private RegistryProgramme(Stage stage, Registry registry) {
         Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true));
         this.stage = stage;
-        this.measured = new Measured(registry, stage.cluster(), new Calls(vertx), new AtomicInteger());
+        this.measured = new Measured(registry, stage.cluster(), new Calls(vertx, true), new AtomicInteger());
         this.instances = vertx.createHttpServer()
                 .requestHandler(RegistryProgramme::answerCheck)
                 .listen(0, "127.0.0.1")

@@ -7,6 +7,9 @@ import io.lockservice.comparison.result.Subject;
 record Row(String title, Subject subject, Figure figure) {
     /** Counts of mishaps have no ratio, and neither have the figures that only show what the limit was. */
     boolean hasRatio() {
-        return !figure.showsWorstTurn() && figure != Figure.CLIENT_CORES && figure != Figure.BUSIEST_CORES;
+        return !figure.showsWorstTurn()
+                && figure != Figure.CLIENT_CORES
+                && figure != Figure.BUSIEST_CORES
+                && figure != Figure.SYNC_MS;
     }
 }

@@ -22,6 +22,26 @@ final class Rows {
                     Figure.SERVER_CPU_MS),
             new Row("servers' CPU time for a write, 64 clients, ms", Subject.WRITES, Figure.SERVER_CPU_MS));
 
+    static final List<Row> SLOW_DISK = List.of(
+            new Row("a sync takes, ms", Subject.SLOW_WRITES_ALONE, Figure.SYNC_MS),
+            new Row("locks acquired and released a second, 1 client", Subject.SLOW_LOCKS_ALONE, Figure.PER_SECOND),
+            new Row("the same with 8 clients", Subject.SLOW_LOCKS_OF_FEW, Figure.PER_SECOND),
+            new Row("the same with 64 clients", Subject.SLOW_LOCKS, Figure.PER_SECOND),
+            new Row("hand-offs of one lock a second, 8 clients", Subject.SLOW_HAND_OFFS_OF_FEW, Figure.PER_SECOND),
+            new Row("the same with 64 clients", Subject.SLOW_HAND_OFFS, Figure.PER_SECOND),
+            new Row("writes a second, 1 client", Subject.SLOW_WRITES_ALONE, Figure.PER_SECOND),
+            new Row("the same with 8 clients", Subject.SLOW_WRITES_OF_FEW, Figure.PER_SECOND),
+            new Row("the same with 64 clients", Subject.SLOW_WRITES, Figure.PER_SECOND),
+            new Row("a lone write, in syncs", Subject.SLOW_WRITES_ALONE, Figure.SYNCS),
+            new Row("a lone lock and its release, in syncs", Subject.SLOW_LOCKS_ALONE, Figure.SYNCS),
+            new Row("a hand-off among 8 clients, in syncs", Subject.SLOW_HAND_OFFS_OF_FEW, Figure.SYNCS));
+
+    static final List<Row> HTTP = List.of(
+            new Row("locks acquired and released a second, 1 client", Subject.HTTP_LOCKS_ALONE, Figure.PER_SECOND),
+            new Row("the same with a new connection for each request", Subject.CURL_LOCKS_ALONE, Figure.PER_SECOND),
+            new Row("locks acquired and released a second, 64 clients", Subject.HTTP_LOCKS, Figure.PER_SECOND),
+            new Row("the same with a new connection for each request", Subject.CURL_LOCKS, Figure.PER_SECOND));
+
     static final List<Row> STORM = List.of(
             new Row("until all are in, s", Subject.STORM, Figure.SECONDS),
             new Row("until 99 % are in, ms", Subject.STORM, Figure.P99_MS),

@@ -15,6 +15,8 @@ record Tables(Summary summary) {
 
     String all() {
         return section("Warm servers", comparison(Rows.WARM, OWN, RIVALS), "")
+                + section("Slow disks", comparison(Rows.SLOW_DISK, OWN, RIVALS), "")
+                + section("Locks by plain HTTP", comparison(Rows.HTTP, OWN, List.of(Product.ETCD, Product.CONSUL)), "")
                 + section(
                         "The bound for a larger machine",
                         loop(),

@@ -34,6 +34,8 @@ public enum Figure {
     MEMORY_KIB("KiB of memory", false),
     /** Time in which the disk stores a block of 4 KiB. */
     SYNC_MS("sync ms", false),
+    /** The usual time of an operation, divided by that of a sync. */
+    SYNCS("syncs", false),
     /** This and the following ones are shares of a profile, see {@link Cost}. */
     COMPILERS_PERCENT("compilers", false),
     COLLECTOR_PERCENT("garbage collection", false),

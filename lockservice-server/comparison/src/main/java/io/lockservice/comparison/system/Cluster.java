@@ -16,6 +16,7 @@ public final class Cluster implements AutoCloseable {
 
     private final Servers deployment;
     private final Profiler profiler;
+    private final SlowSyncs syncs;
     private final Path directory;
     private final Map<Integer, Process> running = new ConcurrentSkipListMap<>();
     private final Removal removal;
@@ -24,7 +25,8 @@ public final class Cluster implements AutoCloseable {
     private Profile endedProfile = Profile.EMPTY;
     private boolean isOver;
 
-    private Cluster(Servers deployment, Profiler profiler, Path directory) {
+    private Cluster(Servers deployment, Profiler profiler, SlowSyncs syncs, Path directory) {
+        this.syncs = syncs;
         this.profiler = profiler;
         this.deployment = deployment;
         this.directory = directory;
@@ -32,9 +34,9 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Starts all servers without any data, and waits until they answer. Their files are in a new directory in {@code place}. */
-    public static Cluster start(Servers deployment, Profiler profiler, Path place)
+    public static Cluster start(Servers deployment, Profiler profiler, SlowSyncs syncs, Path place)
             throws IOException, InterruptedException {
-        Cluster cluster = new Cluster(deployment, profiler, Files.createTempDirectory(place, "servers-"));
+        Cluster cluster = new Cluster(deployment, profiler, syncs, Files.createTempDirectory(place, "servers-"));
         cluster.startAll();
         cluster.awaitReady();
         return cluster;
@@ -69,7 +71,7 @@ public final class Cluster implements AutoCloseable {
         }
         if (!running.containsKey(server)) {
             Path files = Files.createDirectories(files(server));
-            ProcessBuilder command = profiler.sampling(deployment.command(server, files));
+            ProcessBuilder command = syncs.of(profiler.sampling(deployment.command(server, files)));
             command.environment()
                     .merge("JDK_JAVA_OPTIONS", CompilerTime.KEEP_THREADS, (given, own) -> given + " " + own);
             running.put(

@@ -132,9 +132,8 @@ public record Programme(Stage stage, Site site, Product product) {
                         .measure(site.participants().take(clients), Rates.SETTLE_SECONDS, times * site.seconds()));
     }
 
-    /** Long enough for about as many commands as lie between two checkpoints of a cell. */
     private void longRate(Subject subject, Operation operation) {
-        rate(subject, operation, 2.5);
+        rate(subject, operation, Rates.LONG_TIMES);
     }
 
     private void pass() throws Exception {

@@ -7,13 +7,17 @@ import io.lockservice.comparison.load.Participant;
 import io.lockservice.comparison.load.Tally;
 import io.lockservice.comparison.load.Usage;
 import io.lockservice.comparison.result.Figure;
+import io.lockservice.comparison.system.Cluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -22,6 +26,9 @@ import org.HdrHistogram.Histogram;
  * @param inFlight how many operations each client has at a time
  */
 public record Rates(Site site, Operation operation, int inFlight) {
+    /** A long load takes this many short ones: about as many commands as lie between two checkpoints of a cell. */
+    public static final double LONG_TIMES = 2.5;
+
     /** All clients have begun by then. */
     static final double SETTLE_SECONDS = 0.4;
 
@@ -77,6 +84,21 @@ public record Rates(Site site, Operation operation, int inFlight) {
         figures.put(Figure.FAILURES, (double) tally.failures());
         // The load goes on while the CPU times are read, so these cover a little more than the tally.
         figures.putAll(costs(used, Math.round(operations * used.seconds() / tally.seconds())));
+        return figures;
+    }
+
+    /** Measures a load without participants. It gets a histogram for the nanoseconds of its operations, and the time at which to end. */
+    public static Map<Figure, Double> of(Cluster cluster, double seconds, BiConsumer<Histogram, Long> load) {
+        Histogram times = new ConcurrentHistogram(3);
+        Usage before = Usage.now(cluster);
+        long beginNanos = System.nanoTime();
+        load.accept(times, beginNanos + (long) (seconds * TimeUnit.SECONDS.toNanos(1)));
+        double tookMs = (System.nanoTime() - beginNanos) / NANOS_PER_MS;
+        Usage used = Usage.now(cluster).since(before);
+        Map<Figure, Double> figures = costs(used, times.getTotalCount());
+        figures.putAll(times(times));
+        figures.put(Figure.PER_SECOND, times.getTotalCount() * MS_PER_SECOND / tookMs);
+        figures.put(Figure.COMPILING_PERCENT, used.compilingPercent());
         return figures;
     }
 

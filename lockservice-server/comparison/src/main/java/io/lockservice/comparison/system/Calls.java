@@ -1,4 +1,4 @@
-package io.lockservice.comparison.registry;
+package io.lockservice.comparison.system;
 
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -6,40 +6,52 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** HTTP requests to servers on loopback. A reply with an error fails its future. */
-final class Calls {
+public final class Calls {
     private final HttpClient http;
 
-    record Reply(MultiMap headers, Buffer body) {}
+    /** A request with a body. */
+    public record Json(String path, Map<String, String> headers, JsonObject body) {}
 
-    Calls(Vertx vertx) {
-        http = vertx.createHttpClient(new PoolOptions().setHttp1MaxSize(64));
+    /** A reply without an error. */
+    public record Reply(MultiMap headers, Buffer body) {}
+
+    /** Without {@code keepsConnections}, each request has a connection of its own. */
+    public Calls(Vertx vertx, boolean keepsConnections) {
+        http = vertx.createHttpClient(
+                new HttpClientOptions().setKeepAlive(keepsConnections), new PoolOptions().setHttp1MaxSize(64));
     }
 
-    Future<Reply> get(int port, String path) {
+    /** Sends a GET. */
+    public Future<Reply> get(int port, String path) {
         return send(HttpMethod.GET, port, path);
     }
 
-    Future<Reply> send(HttpMethod method, int port, String path) {
+    /** Sends a request without a body. */
+    public Future<Reply> send(HttpMethod method, int port, String path) {
         return http.request(method, port, "127.0.0.1", path)
                 .compose(request -> request.send().compose(Calls::read));
     }
 
-    Future<Reply> send(HttpMethod method, int port, Registry.Put put) {
-        return http.request(method, port, "127.0.0.1", put.path()).compose((HttpClientRequest request) -> {
-            put.headers().forEach(request::putHeader);
+    /** Sends a request with a body. */
+    public Future<Reply> send(HttpMethod method, int port, Json json) {
+        return http.request(method, port, "127.0.0.1", json.path()).compose((HttpClientRequest request) -> {
+            json.headers().forEach(request::putHeader);
             return request.putHeader("Content-Type", "application/json")
-                    .send(put.body().toBuffer())
+                    .send(json.body().toBuffer())
                     .compose(Calls::read);
         });
     }
@@ -52,7 +64,7 @@ final class Calls {
     }
 
     /** Runs {@code call} with 0, 1, 2 and so on while {@code goesOn}, {@code clients} at a time. Returns how many calls there were. */
-    static int repeat(int clients, IntPredicate goesOn, IntFunction<Future<?>> call) {
+    public static int repeat(int clients, IntPredicate goesOn, IntFunction<Future<?>> call) {
         AtomicInteger next = new AtomicInteger();
         Future.all(IntStream.range(0, clients)
                         .mapToObj(client -> {
