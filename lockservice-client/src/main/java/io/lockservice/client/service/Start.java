@@ -2,12 +2,14 @@ package io.lockservice.client.service;
 
 import io.lockservice.LockService;
 import io.lockservice.client.Pending;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.Retries;
 import io.lockservice.client.internal.log.PlainLog;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,8 @@ final class Start<T> {
     private final Promise<T> call = Promise.promise();
     private final Set<Promise<Void>> waiters = new LinkedHashSet<>();
     private @Nullable Throwable refusal;
+    private @Nullable Throwable unanswered;
+    private long answersBefore;
     private boolean isOver;
 
     Start(Calls calls, String what) {
@@ -35,11 +39,17 @@ final class Start<T> {
 
     /** The program's call. It does not wait in an outage that another start has met, or each watch would delay the program by the timeout. */
     Pending<T> call(T result, Runnable cancel) {
-        Throwable outage = retries.outage();
-        if (outage != null && !calls.startsInBackground.isEmpty()) {
-            goOnInBackground(result, outage);
-        }
+        calls.startsInBackground.stream()
+                .map(Start::lastingOutage)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .ifPresent(outage -> goOnInBackground(result, outage));
         return new Pending<>(call.future(), cancel);
+    }
+
+    /** A call can time out before any attempt has failed, and the client then knows of no outage. */
+    private @Nullable Throwable lastingOutage() {
+        return unanswered != null && answersBefore == retries.answers() ? unanswered : retries.outage();
     }
 
     void succeeded(T result) {
@@ -93,6 +103,8 @@ final class Start<T> {
     private void goOnInBackground(T result, Throwable why) {
         if (call.tryComplete(result)) {
             calls.startsInBackground.add(this);
+            unanswered = Finality.of(why) == Finality.UNANSWERED ? why : null;
+            answersBefore = retries.answers();
             LOG.log(
                     System.Logger.Level.WARNING,
                     what + " has not started, and the client keeps trying in the background: " + why.getMessage());
