@@ -142,7 +142,8 @@ dns:
   # outside the zones. Default: the hosts of the replicas in this file that have a `dns` port.
   nameServers: []
   # If an instance has a host name in one of these domains, such as [corp.example.com], the replica asks its own resolver and adds the
-  # addresses to its answer. dnsmasq and CoreDNS need that. Whoever may register can learn those addresses. Default: none.
+  # addresses to its answer. dnsmasq and CoreDNS need those addresses. A client with permission to register an instance can then look
+  # up any host in these domains. Default: none.
   allowedDomains: []
   # [0 to 86400000] How long resolvers may cache an answer, also the answer that a name does not exist. Rounded down to whole
   # seconds.

@@ -256,7 +256,7 @@ final class ClientHold implements Hold, Resource {
     void stopLeading() {
         Future<Void> ended = Objects.requireNonNull(leader).ended();
         long stopMs = Math.max(session.remainingMs(), kind.stopMs());
-        // Whoever has set a stop time may wait no longer than that.
+        // A configured stop time limits the grace, even if more of the lease is left.
         long graceMs = (kind.stopMs() > 0 ? kind.stopMs() : stopMs) / 2;
         if (stop("the candidacy has ended", stopMs, graceMs)) {
             long marginMs = TimeUnit.NANOSECONDS.toMillis(marginNanos);
