@@ -74,38 +74,38 @@
     <release.maintainer>lockservice</release.maintainer>
     <release.email>nobody@lockservice.invalid</release.email>
 
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.42.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <japicmp.version>0.27.0</japicmp.version>
     <java-diff-utils.version>4.15</java-diff-utils.version>
     <jmustache.version>1.16</jmustache.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <nimbus.version>10.10</nimbus.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <h2.version>2.5.252</h2.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- What Spring Integration brings along. -->
-    <reactor.version>3.8.8</reactor.version>
+    <reactor.version>3.8.10</reactor.version>
     <shedlock.version>7.10.1</shedlock.version>
     <!-- The newest of the contract tests that is published; they fit every 7.x. -->
     <shedlock-tests.version>6.6.1</shedlock-tests.version>
     <slf4j.version>2.0.20</slf4j.version>
     <!-- Of the same generation as Spring Integration: both are for Spring Framework 7.0. -->
-    <spring-boot.version>4.0.9</spring-boot.version>
-    <spring-cloud.version>5.0.4</spring-cloud.version>
-    <spring-integration.version>7.1.2</spring-integration.version>
+    <spring-boot.version>4.0.10</spring-boot.version>
+    <spring-cloud.version>5.0.5</spring-cloud.version>
+    <spring-integration.version>7.1.4</spring-integration.version>
     <stork.version>2.7.9</stork.version>
     <vertx.version>5.2.3</vertx.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
   </properties>
 
   <dependencyManagement>
@@ -177,7 +177,7 @@
       <dependency>
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
-        <version>4.4.0</version>
+        <version>4.4.1</version>
       </dependency>
       <dependency>
         <groupId>com.github.siom79.japicmp</groupId>
@@ -680,7 +680,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>

@@ -20,8 +20,8 @@
     <fixtures.skip>false</fixtures.skip>
     <starter.package>io.lockservice.spring.boot</starter.package>
     <!-- What this Spring Boot chooses, instead of what the client's adapters are built with. -->
-    <micrometer.version>1.16.8</micrometer.version>
-    <spring-integration.version>7.0.7</spring-integration.version>
+    <micrometer.version>1.16.10</micrometer.version>
+    <spring-integration.version>7.0.9</spring-integration.version>
   </properties>
 
   <dependencyManagement>

@@ -23,7 +23,7 @@
     <!-- The starter's build has checked these sources. The versions are not ours to choose, and nothing here is shipped. -->
     <enforcer.skip>true</enforcer.skip>
     <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-cloud.version>4.3.0</spring-cloud.version>
+    <spring-cloud.version>4.3.3</spring-cloud.version>
     <!-- What this Spring Boot chooses. -->
     <junit.version>5.12.2</junit.version>
     <micrometer.version>1.15.12</micrometer.version>
