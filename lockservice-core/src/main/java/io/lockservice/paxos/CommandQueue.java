@@ -9,7 +9,7 @@ import java.util.List;
  *
  * <p>Each slot costs every replica a message, a sync and several wake-ups, however few commands it has. So an urgent command
  * gets a slot once the open slots are chosen and {@link BatchDelay} is over. All commands get one if they fill a batch, and after
- * {@link #hurry}. The batches grow with the load, and at low load nothing waits.
+ * a {@link #tick} or two. The batches grow with the load, and at low load nothing waits.
  */
 final class CommandQueue {
     /** A batch has about this much work at most, see {@link #offer}. A replica applies it in one step. */
@@ -25,6 +25,9 @@ final class CommandQueue {
     private long bytes;
     private int urgent;
     private boolean isHurried;
+
+    /** Whether commands have waited without an open slot since the last tick. */
+    private boolean wasIdle;
 
     /** A queue of at most {@code maxBytes}, whose batches have at most {@code batchBytes} unless one command is larger. */
     CommandQueue(long maxBytes, long batchBytes, BatchDelay batchDelay) {
@@ -64,9 +67,13 @@ final class CommandQueue {
         return batchDelay.nanosUntilDue(urgent, nowNanos);
     }
 
-    /** Makes all commands due. */
-    void hurry() {
-        isHurried = !commands.isEmpty();
+    /**
+     * Makes urgent commands due, so that they do not wait for a long round trip. The others are due after a whole tick without open slots.
+     * An urgent command usually comes before that. Behind a slot of theirs, it would wait for two syncs.
+     */
+    void tick(int openSlots) {
+        isHurried |= urgent > 0 || wasIdle;
+        wasIdle = openSlots == 0 && !commands.isEmpty();
     }
 
     /** Removes and returns the first command, and those after it that fit into a batch together with it. */
@@ -86,6 +93,7 @@ final class CommandQueue {
         // The queue does not record which commands are urgent, so assume that the urgent commands are still in it.
         urgent = Math.min(urgent, commands.size());
         isHurried &= !commands.isEmpty();
+        wasIdle = false;
         return batch;
     }
 
@@ -94,5 +102,6 @@ final class CommandQueue {
         bytes = 0;
         urgent = 0;
         isHurried = false;
+        wasIdle = false;
     }
 }

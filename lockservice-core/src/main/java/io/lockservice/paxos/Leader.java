@@ -211,8 +211,8 @@ final class Leader {
     }
 
     /**
-     * Queues a command for one of the next slots. Returns false if the queue is full. A non-urgent command is delayed until another command
-     * arrives or the next {@link #tick} runs, so that several commands can be batched into one slot.
+     * Queues a command for one of the next slots. Returns false if the queue is full. A non-urgent command waits a moment for an urgent one, and
+     * shares its slot.
      */
     boolean propose(byte[] command, boolean isUrgent, int work) {
         return queue.offer(command, isUrgent, work);
@@ -330,6 +330,7 @@ final class Leader {
         }
         acceptor.acceptOwnProposal(entry, nowNanos);
         host.whenDurable(() -> countVote(self, entry.slot()));
+        learner.shareSync(nowNanos);
     }
 
     private PaxosMessage.Accept acceptMessageFor(OpenSlot slot, long round) {
@@ -401,7 +402,7 @@ final class Leader {
      */
     void tick(long nowNanos) {
         followers.tick(chosenSlot, Leadership.silentAfterMs(settings) * 1_000_000, nowNanos);
-        queue.hurry();
+        queue.tick(openSlots.size());
         resendOpenSlots(nowNanos);
         if (pendingConfiguration != null && nowNanos - reconfigurationRequestedAtNanos >= MAX_RECONFIGURE_WAIT_NANOS) {
             pendingConfiguration = null;

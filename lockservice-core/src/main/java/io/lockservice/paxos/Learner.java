@@ -23,9 +23,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Learner {
     /**
-     * How often to journal the end of the chosen prefix. That only shortens a restart, so it is not worth a write for each slot.
+     * How often a proposal takes the end of the chosen prefix into the journal. That only shortens a restart, so it is not worth a record
+     * for each slot.
      */
-    private static final long RECORD_EVERY_NANOS = 500_000_000;
+    private static final long RECORD_WITH_PROPOSAL_NANOS = 100_000_000;
+
+    /** Without proposals, that record gets a sync of its own after this time. A proposal that arrives meanwhile waits for two syncs. */
+    private static final long RECORD_ALONE_NANOS = 700_000_000;
 
     private static final long LEARNERS_ASK_EVERY_NANOS = 1_000_000_000;
 
@@ -119,7 +123,7 @@ public final class Learner {
         }
         // A monotonic clock may have any origin, so 0 would not mean long ago.
         askedNanos = nowNanos - LEARNERS_ASK_EVERY_NANOS;
-        recordedNanos = nowNanos - RECORD_EVERY_NANOS;
+        recordedNanos = nowNanos - RECORD_ALONE_NANOS;
         log.noteDurable(log.chosenSlot());
     }
 
@@ -344,7 +348,16 @@ public final class Learner {
                 askAnother(nowNanos);
             }
         }
-        if (nowNanos - recordedNanos >= RECORD_EVERY_NANOS) {
+        noteChosenAfter(RECORD_ALONE_NANOS, nowNanos);
+    }
+
+    /** This step has journaled a proposal, so a further record needs no sync of its own. */
+    void shareSync(long nowNanos) {
+        noteChosenAfter(RECORD_WITH_PROPOSAL_NANOS, nowNanos);
+    }
+
+    private void noteChosenAfter(long nanos, long nowNanos) {
+        if (nowNanos - recordedNanos >= nanos) {
             recordedNanos = nowNanos;
             noteChosen();
         }

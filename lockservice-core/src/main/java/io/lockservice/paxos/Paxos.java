@@ -153,6 +153,7 @@ public final class Paxos {
             if (!leadership.isDiskBehind() && !learner.isFarBehind() && acceptor.accept(from, accept, nowNanos)) {
                 learner.proposed(accept.slot());
                 leadership.follow(from, accept.number(), accept.chosenSlot(), nowNanos);
+                learner.shareSync(nowNanos);
             }
         } else if (message instanceof PaxosMessage.Accepted accepted) {
             leadership.accepted(from, accepted, nowNanos);

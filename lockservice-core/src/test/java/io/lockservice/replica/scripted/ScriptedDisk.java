@@ -39,12 +39,24 @@ public final class ScriptedDisk {
     private @Nullable Chunk incoming;
     private long lastSequence;
     private boolean stalled;
+    private long syncMs;
+    private long syncLeftMs;
+
+    /** How many of the unsynced records the running sync has. The last of them has {@link #syncingSequence}. */
+    private int syncing;
+
+    private long syncingSequence;
 
     private @Nullable Chunk restored;
     private long restoredRevision;
 
     ScriptedDisk(Consumer<Input> answer) {
         this.answer = answer;
+    }
+
+    /** From now on a sync takes {@code ms}. Records that arrive meanwhile wait for the next one. */
+    public void slow(long ms) {
+        syncMs = ms;
     }
 
     /** From now on nothing is synced. */
@@ -109,26 +121,45 @@ public final class ScriptedDisk {
 
     void forgetUnsynced() {
         unsynced.clear();
+        syncing = 0;
         stalled = false;
     }
 
     void syncAll() {
         stalled = false;
-        sync();
+        syncMs = 0;
+        pass(syncLeftMs);
     }
 
     void clear() {
         journal.clear();
         unsynced.clear();
+        syncing = 0;
         checkpoints.clear();
         restored = null;
     }
 
+    void pass(long ms) {
+        syncLeftMs -= ms;
+        sync();
+    }
+
+    /** Ends the running sync if its time is over, and begins the next one. */
     void sync() {
-        if (!stalled && !unsynced.isEmpty()) {
-            journal.addAll(unsynced);
-            unsynced.clear();
-            answer.accept(new Input.Durable(lastSequence));
+        while (!stalled && !unsynced.isEmpty()) {
+            if (syncing == 0) {
+                syncing = unsynced.size();
+                syncingSequence = lastSequence;
+                syncLeftMs = syncMs;
+            }
+            if (syncLeftMs > 0) {
+                return;
+            }
+            List<LogRecord> synced = unsynced.subList(0, syncing);
+            journal.addAll(synced);
+            synced.clear();
+            syncing = 0;
+            answer.accept(new Input.Durable(syncingSequence));
         }
     }
 

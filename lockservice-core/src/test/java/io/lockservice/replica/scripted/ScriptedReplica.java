@@ -288,6 +288,7 @@ public final class ScriptedReplica {
 
     void pass(long ms) {
         nanos += ms * 10_000 * clockPercent;
+        disk.pass(ms);
     }
 
     /** Executes one step if there are inputs or something is due, and carries out its effects. */

@@ -1,0 +1,112 @@
+package io.lockservice.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.LockCreation;
+import io.lockservice.api.LockMode;
+import io.lockservice.api.Name;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.log.LogRecord;
+import io.lockservice.replica.scripted.ScriptedCell;
+import io.lockservice.replica.scripted.ScriptedReplica;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How many syncs an operation waits for, if the disks are slow. */
+class SlowSyncsTest {
+    private static final long SYNC_MS = 50;
+
+    /** One sync, two messages, and the step that takes the request. */
+    private static final long ONE_SYNC_MS = SYNC_MS + 3;
+
+    private static final Name LOCK = new Name("/ls/" + ScriptedCell.NAME + "/lock");
+    private static final List<String> SESSIONS = List.of("a", "b", "c", "d");
+
+    private final ScriptedCell cell = new ScriptedCell(3);
+
+    @BeforeEach
+    void start() {
+        cell.startAll();
+        ScriptedReplica leader = cell.leader();
+        SESSIONS.forEach(session -> leader.call(new Request.OpenSession(session, "", 3_600_000, Map.of())));
+        cell.run(2_000);
+        cell.replicas().forEach(replica -> replica.disk().slow(SYNC_MS));
+    }
+
+    @ParameterizedTest(name = "with pauses of {0} ms")
+    @ValueSource(longs = {0, 7, 100, 200})
+    void eachWriteOfALoneClientWaitsForOneSync(long pauseMs) {
+        ScriptedReplica leader = cell.leader();
+        for (int i = 0; i < 50; i++) {
+            long sentMs = cell.nowMs();
+            leader.write("file", "content");
+            assertOneSyncSince(sentMs, "write " + i);
+            cell.run(pauseMs);
+        }
+    }
+
+    /** The former holder asks again at once, so its request arrives before the next release. */
+    @ParameterizedTest(name = "if each holds it for {0} ms")
+    @ValueSource(longs = {1, 8})
+    void eachHandOffOfALockWaitsForOneSync(long holdMs) {
+        ScriptedReplica leader = cell.leader();
+        Deque<Long> asked = new ArrayDeque<>();
+        SESSIONS.forEach(session -> asked.add(acquire(session)));
+        long first = asked.remove();
+        cell.runUntil(() -> leader.answer(first) instanceof Reply.Granted);
+        cell.run(SYNC_MS);
+        for (int i = 0; i < 50; i++) {
+            String holder = SESSIONS.get(i % SESSIONS.size());
+            cell.run(holdMs);
+            long releasedMs = cell.nowMs();
+            leader.ask(ClientCall.of(new Request.Release(LOCK), holder), 5_000, Input.Called.LINEARIZABLE);
+            long next = asked.remove();
+            cell.runUntil(() -> leader.answer(next) instanceof Reply.Granted);
+            assertOneSyncSince(releasedMs, "hand-off " + i);
+            asked.add(acquire(holder));
+        }
+    }
+
+    /** Otherwise a restart or an offline backup would not know that the write was chosen. */
+    @ParameterizedTest(name = "after {0} writes")
+    @ValueSource(ints = {1, 5, 9, 12, 20})
+    void allJournalsSayWithinASecondThatTheLastWriteIsChosen(int writes) {
+        ScriptedReplica leader = cell.leader();
+        for (int i = 0; i < writes; i++) {
+            leader.write("file", "content");
+        }
+        LogRecord chosen = new LogRecord.Chosen(leader.running().status().appliedSlot());
+        cell.run(1_000);
+        cell.replicas().forEach(replica -> assertTrue(replica.disk().journal().contains(chosen)));
+    }
+
+    @Test
+    void aWaiterBehindOthersGetsASlotOfItsOwnIfNothingElseHappens() {
+        acquire("a");
+        acquire("b");
+        cell.run(2_000);
+        long slot = cell.leader().running().status().appliedSlot();
+        acquire("c");
+        cell.run(20 + ONE_SYNC_MS);
+        assertEquals(slot + 1, cell.leader().running().status().appliedSlot());
+    }
+
+    private void assertOneSyncSince(long sinceMs, String what) {
+        long tookMs = cell.nowMs() - sinceMs;
+        assertTrue(tookMs >= SYNC_MS && tookMs <= ONE_SYNC_MS, what + " took " + tookMs + " ms");
+    }
+
+    private long acquire(String session) {
+        Request acquire = new Request.Acquire(LOCK, LockMode.EXCLUSIVE, 600_000, false, LockCreation.PERMANENT, "");
+        return cell.leader().ask(ClientCall.of(acquire, session), 600_000, Input.Called.LINEARIZABLE);
+    }
+}
