@@ -29,6 +29,7 @@ record Build(Cell cell, Cluster cluster, Process clients) implements AutoCloseab
                 Java.program("java"),
                 "-XX:+UseParallelGC",
                 "-Xmn256m",
+                "-Dhttp.maxConnections=" + clients,
                 CompilerTime.KEEP_THREADS,
                 "-cp",
                 home.resolve("lib/lockctl.jar") + File.pathSeparator + copyProgram(home.resolve("program")),

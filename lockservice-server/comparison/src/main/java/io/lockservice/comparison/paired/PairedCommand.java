@@ -30,7 +30,8 @@ public final class PairedCommand implements Callable<Integer> {
     enum Load {
         WRITES,
         LOCKS,
-        READS
+        READS,
+        HTTP
     }
 
     @Parameters(index = "0", paramLabel = "OLD", description = "a built checkout")
@@ -39,7 +40,11 @@ public final class PairedCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "NEW", description = "another one, or the same to see the noise")
     private Path newSources = Path.of("");
 
-    @Option(names = "--workloads", split = ",", paramLabel = "NAME", description = "writes, locks, reads; default all")
+    @Option(
+            names = "--workloads",
+            split = ",",
+            paramLabel = "NAME",
+            description = "writes, locks, reads, http; default all")
     private List<Load> loads = List.of(Load.values());
 
     @Option(names = "--clients", paramLabel = "NUMBER", description = "for each build; default 64")
@@ -85,7 +90,11 @@ public final class PairedCommand implements Callable<Integer> {
         for (int pass = 1; pass <= PASSES; pass++) {
             System.out.println("warm-up " + pass + " of " + PASSES);
             for (Load load : loads) {
-                order(older, newer, "begin " + load + " " + warmOperations / PASSES / (load == Load.LOCKS ? 2 : 1));
+                order(
+                        older,
+                        newer,
+                        "begin " + load + " "
+                                + warmOperations / PASSES / (load == Load.LOCKS || load == Load.HTTP ? 2 : 1));
                 order(older, newer, "finish");
             }
         }

@@ -105,7 +105,13 @@ final class Rows {
             new Row(
                     "cores of the load generator, with observers",
                     Subject.LIMITED_READS_WITH_OBSERVERS,
-                    Figure.CLIENT_CORES));
+                    Figure.CLIENT_CORES),
+            new Row("writes a second, all clients at the leader", Subject.LIMITED_WRITES_AT_LEADER, Figure.PER_SECOND),
+            new Row("spread over three servers", Subject.LIMITED_WRITES_SPREAD, Figure.PER_SECOND),
+            new Row("without limits: reads a second, all at the leader", Subject.READS_AT_LEADER, Figure.PER_SECOND),
+            new Row("spread over three servers", Subject.READS_SPREAD, Figure.PER_SECOND),
+            new Row("without limits: writes a second, all at the leader", Subject.WRITES_AT_LEADER, Figure.PER_SECOND),
+            new Row("spread over three servers", Subject.WRITES_SPREAD, Figure.PER_SECOND));
 
     private Rows() {}
 }

@@ -59,12 +59,4 @@ record Summary(List<Measurement> measurements) {
         }
         return least;
     }
-
-    /** A system's rate divided by another of its rates. Null if one is missing. */
-    @Nullable
-    Double gain(Product product, Subject subject, Subject base) {
-        Double rate = of(product, subject, Figure.PER_SECOND);
-        Double baseRate = of(product, base, Figure.PER_SECOND);
-        return rate == null || baseRate == null ? null : rate / baseRate;
-    }
 }

@@ -1,10 +1,7 @@
 package io.lockservice.comparison.report;
 
-import io.lockservice.comparison.result.Figure;
 import io.lockservice.comparison.result.Product;
-import io.lockservice.comparison.result.Subject;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,14 +15,9 @@ record Tables(Summary summary) {
                 + section("Slow disks", comparison(Rows.SLOW_DISK, OWN, RIVALS), "")
                 + section("Locks by plain HTTP", comparison(Rows.HTTP, OWN, List.of(Product.ETCD, Product.CONSUL)), "")
                 + section(
-                        "The bound for a larger machine",
-                        loop(),
-                        "The bound is a calculation, not a measurement: one second divided by the time of the leader's loop.")
-                + section(
                         "With equal shares of CPU time",
-                        comparison(Rows.SCALING, OWN, RIVALS) + gains(),
+                        comparison(Rows.SCALING, OWN, RIVALS),
                         "The shares stand in for separate machines. etcd keeps its three servers in all rows, because its learners serve no linearizable reads.")
-                + section("Clients that stay at their own replica", tuning(), "")
                 + section(
                         "2,000 clients connect at once",
                         comparison(Rows.STORM, List.of(Product.LOCKSERVICE, Product.BORINGSSL), RIVALS),
@@ -60,57 +52,6 @@ record Tables(Summary summary) {
                                                 .map(each ->
                                                         row.hasRatio() ? text(summary.ratio(row, each, rivals)) : ""))))
                         .toList());
-    }
-
-    private String loop() {
-        return table(
-                List.of("", "µs", "calculated bound, a second", "µs with TLS", "calculated bound with TLS"),
-                List.of(
-                        bounds("a lock and its release", Subject.LOCKS, Subject.TLS_LOCKS),
-                        bounds("a write", Subject.WRITES, Subject.TLS_WRITES),
-                        bounds("a read", Subject.READS, Subject.TLS_READS)));
-    }
-
-    private List<String> bounds(String title, Subject... subjects) {
-        return cells(title, Stream.of(subjects).flatMap(subject -> {
-            Double ms = summary.of(Product.LOCKSERVICE, subject, Figure.LOOP_CPU_MS);
-            return ms == null ? Stream.of("", "") : Stream.of(text(ms * 1_000), text(1_000 / ms));
-        }));
-    }
-
-    private String gains() {
-        List<Product> all = Stream.concat(OWN.stream(), RIVALS.stream()).toList();
-        Function<Subject, Stream<String>> gains =
-                subject -> all.stream().map(each -> text(summary.gain(each, subject, Subject.LIMITED_READS_AT_LEADER)));
-        return table(
-                cells("against all at the leader", all.stream().map(Product::toString)),
-                List.of(
-                        cells("three servers", gains.apply(Subject.LIMITED_READS_SPREAD)),
-                        cells("with two observers", gains.apply(Subject.LIMITED_READS_WITH_OBSERVERS))));
-    }
-
-    private String tuning() {
-        return table(
-                List.of("", "at the leader", "spread over three", "ratio"),
-                List.of(
-                        spread(
-                                "reads a second, equal shares",
-                                Subject.LIMITED_READS_AT_LEADER,
-                                Subject.LIMITED_READS_SPREAD),
-                        spread(
-                                "writes a second, equal shares",
-                                Subject.LIMITED_WRITES_AT_LEADER,
-                                Subject.LIMITED_WRITES_SPREAD),
-                        spread("reads a second, no limits", Subject.READS_AT_LEADER, Subject.READS_SPREAD),
-                        spread("writes a second, no limits", Subject.WRITES_AT_LEADER, Subject.WRITES_SPREAD)));
-    }
-
-    private List<String> spread(String title, Subject atLeader, Subject spread) {
-        return List.of(
-                title,
-                summary.cell(Product.LOCKSERVICE, atLeader, Figure.PER_SECOND),
-                summary.cell(Product.LOCKSERVICE, spread, Figure.PER_SECOND),
-                text(summary.gain(Product.LOCKSERVICE, spread, atLeader)));
     }
 
     private static String table(List<String> titles, List<List<String>> rows) {

@@ -55,6 +55,14 @@ final class ReportTest {
     }
 
     @Test
+    void fewerSyncsAreBetter() {
+        add(Product.LOCKSERVICE, Subject.SLOW_WRITES_ALONE, Map.of(Figure.SYNCS, 1.1));
+        add(Product.ETCD, Subject.SLOW_WRITES_ALONE, Map.of(Figure.SYNCS, 3.3));
+        add(Product.ZOOKEEPER, Subject.SLOW_WRITES_ALONE, Map.of(Figure.SYNCS, 2.2));
+        assertHas("| a lone write, in syncs | 1.1 | 3.3 | 2.2 | 2 |");
+    }
+
+    @Test
     void oneStormWithLostSessionsShows() {
         Stream.of(0.0, 60.0, 0.0)
                 .forEach(lost -> add(Product.BORINGSSL, Subject.STORM, Map.of(Figure.LOST_SESSIONS, lost)));
@@ -76,12 +84,10 @@ final class ReportTest {
 
     @Test
     void calculationsAreCalledSo() {
-        add(Product.LOCKSERVICE, Subject.LOCKS, Map.of(Figure.LOOP_CPU_MS, 0.05));
         add(Product.LOCKSERVICE, Subject.LIMITED_READS_AT_LEADER, Map.of(Figure.CALCULATED_PER_SECOND, 100.0));
         add(Product.LOCKSERVICE, Subject.LIMITED_READS_SPREAD, Map.of(Figure.CALCULATED_PER_SECOND, 250.0));
-        assertHas("| a lock and its release | 50 | 20,000 |");
-        assertHas("The bound is a calculation");
-        assertHas("| 100‡ | 250‡ | 2.5 |");
+        assertHas("at the leader | 100‡ |");
+        assertHas("| spread over three servers | 250‡ |");
         assertHas("calculated from the busiest server");
     }
 
