@@ -327,6 +327,13 @@ final class ServerArchitectureTest {
     static final ArchRule NO_CYCLES =
             slices().assignedFrom(new Packages()).should().beFreeOfCycles();
 
+    @ArchTest
+    static final ArchRule NO_OBJECT_MAPPER = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .haveFullyQualifiedName("com.fasterxml.jackson.databind.ObjectMapper")
+            .because("the first one stalls an event loop for more than 100 ms");
+
     private static ArchRule only(String part, String... mayKnow) {
         String[] forbiddenUnless = Stream.concat(
                         Stream.of(SERVER + part + ".."),

@@ -38,8 +38,8 @@ final class FaultToleranceTest {
 
             cell.kill(killed);
             // The tolerance can fall first, because it also depends on the reports and the progress of each follower.
-            Exposed page = awaitPage(
-                    cell, each -> each.value("lockservice_peer_reachable", "peer=\"" + killed + "\"") == 0);
+            Exposed page =
+                    awaitPage(cell, each -> each.value("lockservice_peer_reachable", "peer=\"" + killed + "\"") == 0);
             assertEquals(0, page.value("lockservice_fault_tolerance"));
             assertEquals(3, page.value("lockservice_cell_voters"), "it is still in the cell");
             cell.awaitCell(each -> each.get("faultTolerance").asInt() == 0);
