@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.Waiting;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +86,20 @@ final class AdviceContractTest extends ContractTest {
         expect(acquire(directory + "/a", open(), ""), "lock-held", "with waitMs, or ask again later");
         expect(transaction("delete", "none"), "no-such-node", "or the name is wrong");
         expect(transaction("mkdir", "none/a"), "no-such-node", "make it first");
+    }
+
+    @Test
+    void whoeverWantsToWaitLongerIsSentToTheRecipe() {
+        String recipe = "with keepPlace until it gets 200, as in docs/using/http-locks.md#wait-for-minutes";
+        String name = unique("long");
+        granted(name, open(), "");
+        String session = open();
+        for (String tooLong : List.of("60001", "\"600000\"", "6e5", "99999999999999999999")) {
+            expect(acquire(name, session, "{\"waitMs\":" + tooLong + "}"), "bad-request", recipe);
+        }
+        expect(acquire(name, session, "{\"waitMs\":-1}"), "bad-request", "from 0 to 60000");
+        expect(acquire(name, session, "{\"waitMs\":1}"), "lock-held", recipe);
+        expect(send("PUT", "/v1/locks" + printed(name), "{\"leaseMs\":60000,\"waitMs\":1}"), "lock-held", recipe);
     }
 
     @Test

@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The state machine gives one text to all requests with the same cause. It cannot change those texts, because outcomes are stored
  * with them and must be equal at replicas of all versions. So only the reply changes.
  */
-final class RefusalAdvice {
+public final class RefusalAdvice {
+    /** Every advice to use {@code keepPlace} names this recipe, because {@code curl -f} takes the 202 of a kept place for a success. */
+    public static final String LONG_WAIT =
+            "repeat the request with keepPlace until it gets 200, as in docs/using/http-locks.md#wait-for-minutes";
+
     private static final String PARENTS_FIELD = "set the field parents to true, or make it first";
 
     private static final String BELOW_IN_VIEW =
@@ -45,6 +49,7 @@ final class RefusalAdvice {
                             ? BELOW_IN_VIEW
                             : null;
                 case SESSION_EXPIRED -> forEndedSession(request, session);
+                case LOCK_HELD -> problem.detail().endsWith(" keepPlace") ? "; ask again, or " + LONG_WAIT : null;
                 default -> problem.equals(Problem.needsStrictAcls()) ? "; run lockctl acl strict first" : null;
             };
         }

@@ -66,6 +66,11 @@ public final class JsonFields {
 
     /** A whole number from {@code min} to {@code max}, or {@code missing} if the field is missing. */
     public long number(String name, long missing, long min, long max) {
+        return number(name, missing, min, max, "");
+    }
+
+    /** The same, but the refusal of a number above {@code max} ends with {@code adviceIfLarger}. */
+    public long number(String name, long missing, long min, long max, String adviceIfLarger) {
         Object value = take(name);
         if (value == null) {
             return missing;
@@ -74,13 +79,12 @@ public final class JsonFields {
             return whole;
         }
         String allowed = name + " must be a whole number from " + min + " to " + max;
-        if (value instanceof String text
-                && numberIn(text, name, allowed) instanceof Long quoted
-                && quoted >= min
-                && quoted <= max) {
+        Object number = value instanceof String text ? numberIn(text, name, allowed) : value;
+        if (number instanceof Long quoted && quoted >= min && quoted <= max) {
             return quoted;
         }
-        throw bad(name, allowed);
+        boolean isLarger = number instanceof Number given && given.doubleValue() > max;
+        throw bad(name, isLarger ? allowed + adviceIfLarger : allowed);
     }
 
     /**

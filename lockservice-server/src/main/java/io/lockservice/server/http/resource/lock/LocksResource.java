@@ -12,6 +12,7 @@ import io.lockservice.api.TracedNote;
 import io.lockservice.request.LockCaller;
 import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.RefusalAdvice;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.LockJson;
@@ -43,6 +44,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
     private static final long CATCH_UP_TIMEOUT_MS = 500;
 
     private static final long MAX_WAIT_MS = 60_000;
+    private static final String TO_WAIT_LONGER = "; to wait longer, " + RefusalAdvice.LONG_WAIT;
     static final long MAX_LOCK_DELAY_MS = 60_000;
 
     /**
@@ -126,7 +128,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
 
     private static Request.Acquire acquire(Exchange exchange, Name name, JsonFields fields) {
         LockMode mode = fields.choice("mode", LockMode::label, LockMode.values());
-        long waitMs = exchange.waitMs(fields.number("waitMs", 0, 0, MAX_WAIT_MS));
+        long waitMs = exchange.waitMs(fields.number("waitMs", 0, 0, MAX_WAIT_MS, TO_WAIT_LONGER));
         boolean keepPlace = fields.flag("keepPlace");
         LockCreation create = fields.choice(
                 "create", LockCreation::label, LockCreation.EPHEMERAL, LockCreation.PERMANENT, LockCreation.NEVER);
