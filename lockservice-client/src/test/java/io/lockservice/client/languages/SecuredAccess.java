@@ -36,6 +36,11 @@ final class SecuredAccess {
 
     /** Configures a cell that is not started yet. */
     SecuredAccess(CellProcesses cell, Path directory) throws IOException, GeneralSecurityException {
+        this(cell, directory, "{keys: login.pem, issuer: login, audience: lockservice, leewayMs: 0}");
+    }
+
+    /** The same with another value of {@code security.jwt}. The key that signs the tokens is in {@code login.pem}. */
+    SecuredAccess(CellProcesses cell, Path directory, String jwt) throws IOException, GeneralSecurityException {
         this.cell = cell;
         token = directory.resolve("app.token");
         certificates = new CertificateDirectory(directory.resolve("certs"), Clock.systemUTC(), Duration.ofDays(30));
@@ -49,7 +54,7 @@ final class SecuredAccess {
         cell.configure("""
                 tls: {certificate: certs/replica-1.pem, key: certs/replica-1.key, authority: certs/authority.pem, http: true}
                 security:
-                  jwt: {keys: login.pem, issuer: login, audience: lockservice, leewayMs: 0}""");
+                  jwt: %s""".formatted(jwt));
     }
 
     void awaitReplica() {
@@ -109,15 +114,20 @@ final class SecuredAccess {
 
     /** Replaces the token by one that expires after this time, which may be negative. */
     synchronized void issueToken(Duration life) throws IOException, GeneralSecurityException {
+        String jwt = token(JsonObject.of("iss", "login", "aud", "lockservice", "sub", "app"), life);
+        Path next = Files.writeString(token.resolveSibling("next.token"), jwt + "\n");
+        Files.move(next, token, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** A signed token with these claims that expires after this time. */
+    String token(JsonObject claims, Duration life) throws GeneralSecurityException {
         long expiry = Instant.now().plus(life).getEpochSecond();
         String signed = encoded(JsonObject.of("alg", "EdDSA")) + "."
-                + encoded(JsonObject.of("iss", "login", "aud", "lockservice", "sub", "app", "exp", expiry));
+                + encoded(claims.copy().put("exp", expiry));
         Signature signature = Signature.getInstance("Ed25519");
         signature.initSign(keys.getPrivate());
         signature.update(signed.getBytes(UTF_8));
-        Path next = Files.writeString(
-                token.resolveSibling("next.token"), signed + "." + BASE_64.encodeToString(signature.sign()) + "\n");
-        Files.move(next, token, StandardCopyOption.ATOMIC_MOVE);
+        return signed + "." + BASE_64.encodeToString(signature.sign());
     }
 
     private static String encoded(JsonObject json) {
