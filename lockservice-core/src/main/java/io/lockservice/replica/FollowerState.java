@@ -12,34 +12,17 @@ import io.lockservice.replica.peers.Versions;
 import io.lockservice.request.Footprint;
 import io.lockservice.request.RequestKind;
 import io.lockservice.wire.Feature;
-import java.util.EnumSet;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which linearizable reads a follower answers itself, and answers them. */
 record FollowerState(StateMachine state, Paxos paxos, Versions versions, Reads reads, Outbox outbox)
         implements OwnState {
-    /** The other reads need what only the leader has: leases, lock-delays, the records of caches, its clock, or its view of the replicas. */
-    private static final Set<RequestKind> OF_THE_STATE_ALONE = EnumSet.of(
-            RequestKind.READ_FILE,
-            RequestKind.GET_STAT,
-            RequestKind.EXPECT,
-            RequestKind.LIST_CHILDREN,
-            RequestKind.LIST_DESCENDANTS,
-            RequestKind.CHECK_SEQUENCER,
-            RequestKind.READ_EVENTS,
-            RequestKind.GET_ACL,
-            RequestKind.TEST_ACL,
-            RequestKind.CHECK_ACLS,
-            RequestKind.LIST_HISTORY_RULES,
-            RequestKind.LIST_VERSIONS);
-
     /** Whether each replica that has applied the same slot gives the same reply. */
     static boolean canAnswer(ClientCall call) {
         // It takes a command to forget a key.
         return call.request() instanceof Request.Transaction all
                 ? all.onlyReads() && call.keyToForget() == null
-                : OF_THE_STATE_ALONE.contains(RequestKind.of(call.request()));
+                : RequestKind.of(call.request()).readsOnlyTheState();
     }
 
     @Override

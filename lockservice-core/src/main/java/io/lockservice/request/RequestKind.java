@@ -26,8 +26,10 @@ import static io.lockservice.wire.Feature.ZNODE_ROOT;
 import io.lockservice.api.Request;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Feature;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,6 +121,20 @@ public enum RequestKind {
     /** This tag stands before the request of a call in the files view, so no kind may have it. */
     public static final int FILES_VIEW_TAG = 71;
 
+    private static final Set<RequestKind> OF_THE_STATE_ALONE = EnumSet.of(
+            READ_FILE,
+            GET_STAT,
+            EXPECT,
+            LIST_CHILDREN,
+            LIST_DESCENDANTS,
+            CHECK_SEQUENCER,
+            READ_EVENTS,
+            GET_ACL,
+            TEST_ACL,
+            CHECK_ACLS,
+            LIST_HISTORY_RULES,
+            LIST_VERSIONS);
+
     /** Only looked up, never iterated. */
     private static final Map<Class<?>, RequestKind> BY_TYPE = new HashMap<>();
 
@@ -197,6 +213,14 @@ public enum RequestKind {
 
     public Group group() {
         return group;
+    }
+
+    /**
+     * Whether this is a read that a follower can answer. The other reads need what only the leader has: leases, lock-delays, the records
+     * of caches, its clock, or its view of the replicas.
+     */
+    public boolean readsOnlyTheState() {
+        return OF_THE_STATE_ALONE.contains(this);
     }
 
     public Callers callers() {
