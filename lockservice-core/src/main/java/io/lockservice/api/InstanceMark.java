@@ -32,7 +32,7 @@ public enum InstanceMark {
      * has a known prefix, such as {@code .drain:}.
      */
     public static @Nullable InstanceMark of(Name name) {
-        if (name.isIn("services") && name.depth() == INSTANCE_FILE_DEPTH) {
+        if (name.isIn(Name.SERVICES) && name.depth() == INSTANCE_FILE_DEPTH) {
             for (InstanceMark each : values()) {
                 if (name.leaf().startsWith(each.prefix)) {
                     return each;
@@ -48,7 +48,7 @@ public enum InstanceMark {
      * traffic.
      */
     public static boolean reserves(Name name) {
-        Name at = name.isIn("services") ? name : null;
+        Name at = name.isIn(Name.SERVICES) ? name : null;
         while (at != null && at.depth() > INSTANCE_FILE_DEPTH) {
             at = at.parent();
         }

@@ -26,6 +26,9 @@ public record Name(String path) implements Comparable<Name> {
      */
     public static final String ZNODES = "zookeeper";
 
+    /** The directory in the root that has a directory for each service. */
+    public static final String SERVICES = "services";
+
     /** Maximum length of a name below {@link #ZNODES}, in bytes of UTF-8. Its components have no limit of their own. */
     public static final int MAX_ZNODE_BYTES = 16_384;
 

@@ -21,7 +21,6 @@ import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.state.Usage;
-import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
 import io.lockservice.gateway.OpenCallLimiter;
 import io.lockservice.share.FairLimiter;
@@ -75,7 +74,7 @@ final class UsagePages {
         String last = cursor.substring(1);
         return switch (cursor.substring(0, 1)) {
             case DIRECTORIES -> directories(usage.root(), DIRECTORIES, last, SERVICES);
-            case SERVICES -> directories(usage.root().child(Node.SERVICES), SERVICES, last, SESSIONS);
+            case SERVICES -> directories(usage.root().child(Name.SERVICES), SERVICES, last, SESSIONS);
             default -> sessions(last);
         };
     }

@@ -14,7 +14,6 @@ import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.acl.TeamRights;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
-import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
 import io.lockservice.log.Member;
 import io.lockservice.paxos.PaxosMessage;
@@ -224,7 +223,7 @@ final class Drawn implements Observer, ChosenLog.Reader {
                         && new Name(written.stat().name()).isLong());
         if (request instanceof Request.Acquire acquire && applied.reply() instanceof Reply.Queued) {
             mark(acquire.name().isIn(NamedAcls.DIRECTORY), "wait for a lock below acl");
-            mark(acquire.name().isIn(Node.SERVICES), "wait for a lock below services");
+            mark(acquire.name().isIn(Name.SERVICES), "wait for a lock below services");
         }
         mark(request instanceof Request.SetAclRule && applied.reply() instanceof Reply.Done, "rule set");
         mark(call.handle() != null && !applied.events().isEmpty(), "write through a handle");

@@ -23,7 +23,7 @@ public final class InstanceJson {
 
     /** The file in which the cell stores the instance. */
     static String file(String service, String id) {
-        return "/ls/local/services/" + service + "/" + id;
+        return "/ls/local/" + Name.SERVICES + "/" + service + "/" + id;
     }
 
     /** Throws {@link IllegalArgumentException} unless {@code name} is a valid name for a service or an instance. */

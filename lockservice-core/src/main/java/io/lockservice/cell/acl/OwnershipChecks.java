@@ -25,7 +25,7 @@ final class OwnershipChecks {
     /** Why the caller may not write or lock the node, or set its ACLs; null if only ACLs decide that. */
     @Nullable
     Problem changeDenied(Name name, ClientCall call) {
-        Node node = rights.isStrictFor(call.principal()) && name.isIn(Node.SERVICES)
+        Node node = rights.isStrictFor(call.principal()) && name.isIn(Name.SERVICES)
                 ? state.namespace().find(name)
                 : null;
         return node != null && isInstanceOfOthers(node, call)

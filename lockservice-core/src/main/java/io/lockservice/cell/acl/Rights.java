@@ -92,7 +92,7 @@ public final class Rights {
         Node node = state.namespace().find(name);
         boolean isShared = name.depth() == 0
                 || name.isIn(NamedAcls.DIRECTORY)
-                || (name.depth() == 1 && name.isIn(Node.SERVICES))
+                || (name.depth() == 1 && name.isIn(Name.SERVICES))
                 || (isOfZooKeeperPort(name) && state.has(Feature.ZNODE_ROOT));
         return !isShared
                 && (node == null || node.creator().equals(SessionOwner.endFor(principal)))

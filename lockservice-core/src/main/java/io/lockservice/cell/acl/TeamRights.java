@@ -82,7 +82,7 @@ public final class TeamRights {
 
     /** Whether deleting {@code top} retires a service of the principal's team, with the instances that others have registered. */
     boolean retires(Name top, String principal) {
-        return top.depth() == 2 && top.isIn(Node.SERVICES) && isNamed(top, Right.WRITE, principal);
+        return top.depth() == 2 && top.isIn(Name.SERVICES) && isNamed(top, Right.WRITE, principal);
     }
 
     private static Name serviceOf(Name mark) {

@@ -48,7 +48,7 @@ public final class StatusChanges {
         Content content = operation.content();
         if (content == null
                 || !operation.does(Action.WRITE)
-                || !operation.node().isIn(Node.SERVICES)
+                || !operation.node().isIn(Name.SERVICES)
                 || !operation.attributes().isEmpty()) {
             return NONE;
         }

@@ -181,7 +181,7 @@ public final class WriteCostEstimator {
         }
         Name home = NameRange.homeOf(range.top());
         // No total has the whole of these two.
-        int most = state.namespace().isRoot(home) || (home.depth() == 1 && home.isIn(Node.SERVICES))
+        int most = state.namespace().isRoot(home) || (home.depth() == 1 && home.isIn(Name.SERVICES))
                 ? state.namespace().size()
                 : state.namespace().totals().nodesAround(home);
         return bytes * most / MOST_WEIGHED;

@@ -2,7 +2,6 @@ package io.lockservice.cell.history;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.history.HistoryRule;
-import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.cell.table.Table;
 import io.lockservice.wire.Hash64;
@@ -32,7 +31,7 @@ public final class HistoryRules implements Table {
 
     /** Instances change all the time, and an old znode would lack its ACL and its versions. */
     public static boolean canKeep(Name name) {
-        return !name.isIn(Node.SERVICES) && !name.isIn(Name.ZNODES);
+        return !name.isIn(Name.SERVICES) && !name.isIn(Name.ZNODES);
     }
 
     /** Adds or replaces a rule. */

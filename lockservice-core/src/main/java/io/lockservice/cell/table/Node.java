@@ -52,9 +52,6 @@ public record Node(
         String creator,
         Stamp stamp,
         @Nullable Ledger ledger) {
-    /** The directory in the root that has a directory for each service. */
-    public static final String SERVICES = "services";
-
     /** What an instance counts in advance for a drain with a short reason, so that the heap has room for that when it is full. */
     static final int DRAIN_ROOM_BYTES = 1_000;
 
@@ -400,7 +397,7 @@ public record Node(
     }
 
     static boolean isInstanceOfService(Name name) {
-        return name.isIn(SERVICES) && name.depth() > 2;
+        return name.isIn(Name.SERVICES) && name.depth() > 2;
     }
 
     /**

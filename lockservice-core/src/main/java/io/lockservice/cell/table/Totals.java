@@ -134,7 +134,7 @@ public final class Totals {
     public static String directory(Name name) {
         String path = name.path();
         int end = -1;
-        int slashes = name.isIn(Node.SERVICES) ? SLASHES_BEFORE_CHILD + 1 : SLASHES_BEFORE_CHILD;
+        int slashes = name.isIn(Name.SERVICES) ? SLASHES_BEFORE_CHILD + 1 : SLASHES_BEFORE_CHILD;
         for (int slash = 0; slash <= slashes; slash++) {
             end = path.indexOf('/', end + 1);
             if (end < 0) {

@@ -34,7 +34,7 @@ final class LedgerWrites {
 
     /** {@code request} is {@link State#numbered}. {@code session} is that of the call. */
     Reply edit(Request.Edit request, @Nullable String session, Change change) {
-        if (request.name().isIn(NamedAcls.DIRECTORY) || request.name().isIn(Node.SERVICES)) {
+        if (request.name().isIn(NamedAcls.DIRECTORY) || request.name().isIn(Name.SERVICES)) {
             return new Reply.Failed(Problem.badField(
                     "name", "the files of ACLs and services are plain files; use the operation write"));
         }

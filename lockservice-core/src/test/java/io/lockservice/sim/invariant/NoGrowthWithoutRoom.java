@@ -1,11 +1,11 @@
 package io.lockservice.sim.invariant;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.RequestId;
-import io.lockservice.cell.table.Node;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.LogRecord;
@@ -169,7 +169,7 @@ final class NoGrowthWithoutRoom implements Observer {
      */
     private static boolean grows(ClientCall call) {
         return (call.request() instanceof Request.WriteFile write
-                        && !write.name().isIn(Node.SERVICES))
+                        && !write.name().isIn(Name.SERVICES))
                 || call.request() instanceof Request.OpenSession;
     }
 }

@@ -32,7 +32,7 @@ final class RegistryChanges implements NodeObserver {
 
     @Override
     public void changed(Name name, boolean hasOtherAcl) {
-        int depth = name.isIn(RegistryFiles.DIRECTORY) ? name.depth() : 0;
+        int depth = name.isIn(Name.SERVICES) ? name.depth() : 0;
         if (depth == RegistryFiles.INSTANCE_DEPTH) {
             step.files.add(name);
         } else if (depth == RegistryFiles.SERVICE_DEPTH) {

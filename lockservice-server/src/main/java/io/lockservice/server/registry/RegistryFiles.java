@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the event loop of the replica, between its steps.
  */
 final class RegistryFiles {
-    static final String DIRECTORY = "services";
     static final int SERVICE_DEPTH = 2;
     static final int INSTANCE_DEPTH = 3;
 
@@ -29,7 +28,7 @@ final class RegistryFiles {
 
     RegistryFiles(StateMachine state) {
         this.state = state;
-        this.root = state.root().child(DIRECTORY);
+        this.root = state.root().child(Name.SERVICES);
     }
 
     /** The directory that contains the services. */

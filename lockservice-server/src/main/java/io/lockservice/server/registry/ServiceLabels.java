@@ -34,7 +34,7 @@ final class ServiceLabels {
 
     ServiceLabels(StateMachine state, UnaryOperator<String> labelOf) {
         this.state = state;
-        this.root = state.root().child(RegistryFiles.DIRECTORY);
+        this.root = state.root().child(Name.SERVICES);
         this.labelOf = labelOf;
     }
 

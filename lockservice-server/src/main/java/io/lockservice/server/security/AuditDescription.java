@@ -9,7 +9,6 @@ import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
-import io.lockservice.cell.table.Node;
 import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
 import io.lockservice.request.Operation;
@@ -161,6 +160,6 @@ public record AuditDescription(String action, String target, String reason, Map<
     }
 
     static boolean isInServices(Name name) {
-        return name.isIn(Node.SERVICES);
+        return name.isIn(Name.SERVICES);
     }
 }

@@ -1,6 +1,7 @@
 package io.lockservice.client.cli.acl;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.calls.AclApi;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Warns that new ACLs hide a registered service from DNS. Its callers would only see that its name does not exist. */
 final class HiddenServices {
-    private static final String DIRECTORY = "/ls/local/services/";
+    private static final String DIRECTORY = "/ls/local/" + Name.SERVICES + "/";
 
     private HiddenServices() {}
 

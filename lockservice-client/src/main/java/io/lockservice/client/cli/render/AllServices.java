@@ -1,5 +1,6 @@
 package io.lockservice.client.cli.render;
 
+import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
@@ -24,7 +25,7 @@ import java.util.regex.Pattern;
 
 /** All services, read again after each change until the client is closed. Confined to the client's loop, unless a method says otherwise. */
 final class AllServices {
-    private static final String SERVICES = "/ls/local/services";
+    private static final String SERVICES = "/ls/local/" + Name.SERVICES;
 
     private static final String LABEL = "[a-z0-9]([a-z0-9_-]*[a-z0-9])?";
 

@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class ImportCommand extends CopyCommand {
     /** The directories in the root that the cell itself reads. */
-    private static final List<String> OF_THE_CELL = List.of(NamedAcls.DIRECTORY, "services");
+    private static final List<String> OF_THE_CELL = List.of(NamedAcls.DIRECTORY, Name.SERVICES);
 
     /** The limits of a replica that does not tell them. */
     private static final int USUAL_BODY_BYTES = 1 << 20;

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  */
 public final class ServicesResource {
 
-    static final String DIRECTORY = "/ls/local/services";
+    static final String DIRECTORY = "/ls/local/" + Name.SERVICES;
 
     private static final String JSON = "application/json";
     private static final long MAX_WAIT_MS = 60_000;
