@@ -44,12 +44,7 @@ public sealed interface Input {
      * @param dataIncarnation of the peer's data
      * @param version that the peer runs, see {@link Version}
      */
-    record Received(int from, long dataIncarnation, int version, Message message) implements Input {
-        /** For a peer that runs the current version. */
-        public Received(int from, long dataIncarnation, Message message) {
-            this(from, dataIncarnation, Version.CURRENT, message);
-        }
-    }
+    record Received(int from, long dataIncarnation, int version, Message message) implements Input {}
 
     /** Every {@link Effect.Persist} up to and including {@code sequence} is on disk. */
     record Durable(long sequence) implements Input {}

@@ -14,11 +14,6 @@ public final class HostPort {
         return host.indexOf(':') < 0 ? host : "[" + host + "]";
     }
 
-    /** The URL of a replica without TLS. */
-    public static String http(String host, int port) {
-        return url(false, host, port);
-    }
-
     /** The URL of a replica: {@code https} with TLS, else {@code http}. */
     public static String url(boolean tls, String host, int port) {
         return (tls ? "https://" : "http://") + of(host, port);

@@ -41,13 +41,7 @@ public final class Hash64 {
         return this;
     }
 
-    /** Adds bytes with their length. */
-    public Hash64 add(byte[] bytes) {
-        add(bytes.length);
-        return add(fnv1a(bytes));
-    }
-
-    /** Same as {@link #add(byte[])} for what was written, without copying it. */
+    /** Adds what was written, with its length and without copying it. */
     public Hash64 add(WireWriter written) {
         add(written.length());
         return add(fnv1a(written.buffer(), written.length()));

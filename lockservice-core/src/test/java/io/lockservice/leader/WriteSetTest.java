@@ -38,7 +38,7 @@ final class WriteSetTest {
 
     private void assertForeseen(Name changed, Request.Write write) {
         Stat before = leader.state().stat(changed);
-        WriteSet touched = WriteSet.by(Footprint.of(write), null, leader.state(), new CacheEntries());
+        WriteSet touched = WriteSet.by(Footprint.of(write), null, false, leader.state(), new CacheEntries());
 
         ask(OPERATOR, write);
 

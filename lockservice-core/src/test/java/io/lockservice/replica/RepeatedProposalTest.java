@@ -10,6 +10,7 @@ import io.lockservice.log.Value;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.scripted.ScriptedCell;
 import io.lockservice.replica.scripted.ScriptedReplica;
+import io.lockservice.wire.Version;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,7 @@ class RepeatedProposalTest {
     private final ScriptedReplica replica = cell.replica(7);
 
     private void hear(int from, PaxosMessage message) {
-        replica.give(new Input.Received(from, 1_000 + from, new Message.Consensus(message)));
+        replica.give(new Input.Received(from, 1_000 + from, Version.CURRENT, new Message.Consensus(message)));
         cell.run(1);
     }
 

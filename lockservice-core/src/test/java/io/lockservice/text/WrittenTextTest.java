@@ -124,7 +124,7 @@ class WrittenTextTest {
     @Test
     void anIpv6AddressStandsInBrackets() {
         assertEquals("alpha:7301", HostPort.of("alpha", 7301));
-        assertEquals("http://[::1]:7301", HostPort.http("::1", 7301));
+        assertEquals("http://[::1]:7301", HostPort.url(false, "::1", 7301));
         assertEquals("[::1]", HostPort.host("::1"));
     }
 

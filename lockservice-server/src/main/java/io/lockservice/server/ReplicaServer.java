@@ -4,7 +4,6 @@ import io.lockservice.replica.CellId;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.admission.Admission;
 import io.lockservice.server.admission.Limit;
-import io.lockservice.server.backup.BackupStatus;
 import io.lockservice.server.bus.Incarnation;
 import io.lockservice.server.bus.ReplicaBus;
 import io.lockservice.server.checks.HealthChecks;
@@ -400,11 +399,6 @@ public final class ReplicaServer {
     /** The current status of the replica. */
     public ReplicaStatus status() {
         return parts.driver().status();
-    }
-
-    /** The status of scheduled backups. */
-    public BackupStatus backups() {
-        return parts.backups().status();
     }
 
     /**

@@ -60,7 +60,7 @@ class ExposureTest {
                 stop(server);
             }
         }
-        assertRefused(config(ELSEWHERE, new Security(true, Set.of(), null)));
+        assertRefused(config(ELSEWHERE, new Security(true, Set.of(), null, null)));
     }
 
     /** Earlier versions made directories without the mark. */
@@ -111,7 +111,7 @@ class ExposureTest {
     @Test
     void tokensDoNotProtectTheBus() {
         try (LogLines log = new LogLines(Exposure.class.getName())) {
-            CellConfig config = config(ELSEWHERE, new Security(false, Set.of(), directory.resolve("tokens.txt")));
+            CellConfig config = config(ELSEWHERE, new Security(false, Set.of(), directory.resolve("tokens.txt"), null));
             Member replica = config.replicas().get(0);
             assertEquals(replica, Exposure.limit(config, replica, false));
             assertEquals(1, log.containing("can pose as a replica").size());
@@ -124,7 +124,7 @@ class ExposureTest {
                 directory.resolve("tokens.txt"),
                 StaticToken.of("alice", "a").line() + "\n"
                         + StaticToken.of("bob", "b").line() + "\n");
-        ReplicaServer server = start(config("127.0.0.1", new Security(false, Set.of(), tokens)));
+        ReplicaServer server = start(config("127.0.0.1", new Security(false, Set.of(), tokens, null)));
         try {
             String file = "/v1/files/ls/test/x";
             String[] alice = {"Authorization", "Bearer a", "Idempotency-Key", "k"};

@@ -61,11 +61,6 @@ public final class WriteSet {
     }
 
     /** What a client's write touches. {@code session} is the session of the call, or null if it has none. */
-    public static WriteSet by(Footprint write, @Nullable String session, StateMachine state, CacheEntries entries) {
-        return by(write, session, false, state, entries);
-    }
-
-    /** The same for a call that may be in the files view. */
     public static WriteSet by(
             Footprint write, @Nullable String session, boolean filesView, StateMachine state, CacheEntries entries) {
         WriteSet writeSet = new WriteSet(state, entries);

@@ -117,11 +117,6 @@ final class Peer {
                 && gate.admits(queue.bytes(), call.length(), Lane.LARGE_CALLS, nowMs);
     }
 
-    /** Same as {@link #send(byte[], Lane, Object)}, for a message that is never sent again. */
-    void send(byte[] message, Lane lane) {
-        send(message, lane, null);
-    }
-
     /**
      * Queues an encoded message, or drops it if the gate does not admit it.
      *

@@ -195,11 +195,6 @@ public record CellConfig(
             this(certificate, key, authority, http, null);
         }
 
-        /** TLS between the replicas only. */
-        public Tls(Path certificate, Path key, Path authority) {
-            this(certificate, key, authority, false);
-        }
-
         /** The files of one replica. */
         public Tls of(int replicaId) {
             return new Tls(
@@ -260,16 +255,6 @@ public record CellConfig(
         /** With at most one issuer. */
         public Security(boolean open, Set<String> operators, @Nullable Path tokens, @Nullable Jwt jwt) {
             this(jwt == null ? List.of() : List.of(jwt), open, operators, tokens);
-        }
-
-        /** Without JSON Web Tokens. */
-        public Security(boolean open, Set<String> operators, @Nullable Path tokens) {
-            this(open, operators, tokens, null);
-        }
-
-        /** The first issuer, or null if there is none. */
-        public @Nullable Jwt jwt() {
-            return issuers.isEmpty() ? null : issuers.get(0);
         }
     }
 

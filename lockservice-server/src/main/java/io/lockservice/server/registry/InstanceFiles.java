@@ -101,11 +101,6 @@ public record InstanceFiles(
             this(health, target, sinceMs, skipped, node, 0);
         }
 
-        /** A status that begins now. */
-        public Result(Health health, String target) {
-            this(health, target, 0, null, 0);
-        }
-
         /** A restore gives all nodes one new instance number, so the mark's own number then stands for the one in its target. */
         private boolean isFor(@Nullable String current) {
             return target.equals(current)

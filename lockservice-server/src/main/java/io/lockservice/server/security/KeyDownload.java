@@ -3,6 +3,7 @@ package io.lockservice.server.security;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.lockservice.credentials.Pem;
+import io.lockservice.credentials.TlsKeys;
 import io.lockservice.server.config.ConfiguredFile;
 import io.lockservice.server.config.KeySource;
 import io.lockservice.text.SavedText;
@@ -14,8 +15,6 @@ import java.net.URL;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.text.ParseException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -131,17 +130,11 @@ record KeyDownload(KeySource source, @Nullable String issuer, Duration limit) {
             return (SSLSocketFactory) SSLSocketFactory.getDefault();
         }
         try {
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            for (X509Certificate each : file.parse(() -> new Pem(file.read()).certificates())) {
-                trusted.setCertificateEntry("authority-" + trusted.size(), each);
-            }
-            TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            managers.init(trusted);
+            TrustManagerFactory managers = file.parse(() -> TlsKeys.trusting(new Pem(file.read()).certificates()));
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, managers.getTrustManagers(), null);
             return context.getSocketFactory();
-        } catch (GeneralSecurityException | IOException unusable) {
+        } catch (GeneralSecurityException unusable) {
             throw file.error("cannot be used: " + unusable.getMessage());
         }
     }

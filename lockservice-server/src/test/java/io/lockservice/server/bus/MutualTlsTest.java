@@ -44,7 +44,7 @@ class MutualTlsTest {
 
     private static final TestAuthority AUTHORITY = new TestAuthority("members");
     private static final TestAuthority ROGUES = new TestAuthority("rogues");
-    private static Tls members = new Tls(directory, directory, directory);
+    private static Tls members = new Tls(directory, directory, directory, false);
 
     private final CellConfig plain = CellConfig.of(Buses.CELL, Buses.members(3));
     private final String engine;
@@ -85,7 +85,7 @@ class MutualTlsTest {
         Tls rogue = ROGUES.replicas(own, false, 3);
         Path both = Files.writeString(
                 own.resolve("both.pem"), Files.readString(rogue.authority()) + Files.readString(members.authority()));
-        refused(withTls(new Tls(rogue.certificate(), rogue.key(), both)));
+        refused(withTls(new Tls(rogue.certificate(), rogue.key(), both, false)));
     }
 
     @Test
@@ -100,7 +100,7 @@ class MutualTlsTest {
         AUTHORITY.sign("operator").write(own, "operator");
         refused(
                 withTls(https),
-                withTls(new Tls(own.resolve("operator.pem"), own.resolve("operator.key"), https.authority())));
+                withTls(new Tls(own.resolve("operator.pem"), own.resolve("operator.key"), https.authority(), false)));
     }
 
     /** Replica 3 has the certificate of replica 4. */
@@ -109,7 +109,7 @@ class MutualTlsTest {
         CellConfig https = withTls(AUTHORITY.replicas(directory, true, 1, 2, 3));
         Tls another = AUTHORITY.replicas(own, false, 4);
         CellConfig seenByTheOther =
-                withTls(new Tls(another.of(4).certificate(), another.of(4).key(), another.authority()));
+                withTls(new Tls(another.of(4).certificate(), another.of(4).key(), another.authority(), false));
         ReplicaBus one = cell.open(https, 1, 1);
         ReplicaBus other = cell.open(seenByTheOther, 3, 1);
         send(other, 1, 5);
@@ -198,7 +198,7 @@ class MutualTlsTest {
     @Test
     void reportsAnInvalidKeyInOneLine() throws IOException {
         Path broken = Files.writeString(directory.resolve("broken.pem"), "not a key");
-        CellConfig config = withTls(new Tls(members.certificate(), broken, members.authority()));
+        CellConfig config = withTls(new Tls(members.certificate(), broken, members.authority(), false));
         String message = String.valueOf(assertThrows(
                         ConfigException.class, () -> ReplicaBus.open(config, 1, new Incarnation(1, 7)))
                 .getMessage());

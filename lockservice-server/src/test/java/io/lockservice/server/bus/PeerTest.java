@@ -26,8 +26,8 @@ class PeerTest {
 
     @Test
     void oneTurnIsOneEnvelope() {
-        peer.send(new byte[] {1}, Lane.BULK);
-        peer.send(new byte[] {2}, Lane.BULK);
+        peer.send(new byte[] {1}, Lane.BULK, null);
+        peer.send(new byte[] {2}, Lane.BULK, null);
         assertTrue(wire.isEmpty());
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
@@ -44,7 +44,7 @@ class PeerTest {
         for (int i = 0; i < 10; i++) {
             byte[] message = new byte[100_000];
             message[0] = (byte) i;
-            peer.send(message, Lane.BULK);
+            peer.send(message, Lane.BULK, null);
         }
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         assertEquals(2, wire.size(), "what the bus has cannot be overtaken");
@@ -66,7 +66,7 @@ class PeerTest {
         List<Long> reports = new ArrayList<>();
         peer.whenUnwritten(() -> reports.add(nowMs));
         for (int i = 0; i < 4; i++) {
-            peer.send(new byte[100_000], Lane.BULK);
+            peer.send(new byte[100_000], Lane.BULK, null);
             peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         }
         assertTrue(writes.size() > 1);
@@ -76,9 +76,9 @@ class PeerTest {
 
     @Test
     void aMessageLargerThanAnEnvelopeGoesAlone() {
-        peer.send(new byte[1], Lane.BULK);
-        peer.send(new byte[SendQueue.MOST_ENVELOPE_BYTES + 1], Lane.BULK);
-        peer.send(new byte[1], Lane.BULK);
+        peer.send(new byte[1], Lane.BULK, null);
+        peer.send(new byte[SendQueue.MOST_ENVELOPE_BYTES + 1], Lane.BULK, null);
+        peer.send(new byte[1], Lane.BULK, null);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         takeAll();
         assertEquals(
@@ -87,7 +87,7 @@ class PeerTest {
 
     @Test
     void dropsMessagesThatAreTooLargeForAnyPeer() {
-        peer.send(new byte[Envelope.MAX_BYTES], Lane.BULK);
+        peer.send(new byte[Envelope.MAX_BYTES], Lane.BULK, null);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         assertTrue(wire.isEmpty());
         assertEquals(1, peer.status().droppedMessages());
@@ -96,7 +96,7 @@ class PeerTest {
     @Test
     void beyondTheWindowMessagesAreDroppedAndCounted() {
         for (int i = 0; i < 100; i++) {
-            peer.send(new byte[100_000], Lane.BULK);
+            peer.send(new byte[100_000], Lane.BULK, null);
             peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         }
         PeerStatus status = peer.status();
@@ -106,7 +106,7 @@ class PeerTest {
         takeAll();
         assertEquals(10, peer.status().sentMessages());
         assertEquals(0, peer.status().pendingBytes());
-        peer.send(new byte[100_000], Lane.BULK);
+        peer.send(new byte[100_000], Lane.BULK, null);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         assertEquals(11, peer.status().sentMessages());
     }
@@ -121,7 +121,7 @@ class PeerTest {
             peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         }
         assertTrue(peer.status().pendingBytes() < 1_110_000, () -> "pending: " + peer.status());
-        peer.send(new byte[7], Lane.URGENT);
+        peer.send(new byte[7], Lane.URGENT, null);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         int before = wire.size();
         takeAll();
@@ -132,10 +132,10 @@ class PeerTest {
     @Test
     void theLogPassesLargeAnswersAndHasRoomBesideThem() {
         for (int answer = 0; answer < 100; answer++) {
-            peer.send(new byte[100_000], Lane.LARGE_CALLS);
+            peer.send(new byte[100_000], Lane.LARGE_CALLS, null);
         }
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
-        peer.send(new byte[100_001], Lane.BULK);
+        peer.send(new byte[100_001], Lane.BULK, null);
         int before = wire.size();
         takeAll();
         assertEquals(100_001, wire.get(before).messages().get(0).length);
@@ -144,7 +144,7 @@ class PeerTest {
     @Test
     void dropsMessagesThatWaitForALostPeer() {
         for (int i = 0; i < 8; i++) {
-            peer.send(new byte[100_000], Lane.BULK);
+            peer.send(new byte[100_000], Lane.BULK, null);
         }
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         List.copyOf(writes).forEach(each -> each.fail("connection reset"));
@@ -161,16 +161,16 @@ class PeerTest {
     @Test
     void noticesThatAPeerWasRestarted() {
         assertTrue(peer.status().reachable());
-        peer.send(new byte[1], Lane.BULK);
+        peer.send(new byte[1], Lane.BULK, null);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         writes.remove(0).fail("connection refused");
         assertFalse(peer.status().reachable());
         assertEquals(1, peer.status().failedEnvelopes());
-        peer.send(new byte[1], Lane.BULK);
+        peer.send(new byte[1], Lane.BULK, null);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         assertEquals(1, wire.size());
         nowMs += PeerGate.FIRST_BACKOFF_MS;
-        peer.send(new byte[1], Lane.BULK);
+        peer.send(new byte[1], Lane.BULK, null);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         writes.remove(0).complete();
         assertFalse(peer.status().reachable());
@@ -244,7 +244,7 @@ class PeerTest {
     }
 
     private static void sendTo(Peer to) {
-        to.send(new byte[1], Lane.BULK);
+        to.send(new byte[1], Lane.BULK, null);
         to.flush("paris", CellId.NONE, new Incarnation(77, 7));
     }
 

@@ -41,7 +41,10 @@ final class CheckStateTest {
         String target = Objects.requireNonNull(registration.target());
         tracked.update(
                 new InstanceFiles(
-                        registration, drain, result == null ? null : new InstanceFiles.Result(result, target), null),
+                        registration,
+                        drain,
+                        result == null ? null : new InstanceFiles.Result(result, target, 0, null, 0),
+                        null),
                 nowNanos);
     }
 

@@ -126,7 +126,7 @@ class ConfigFileTest {
         assertFalse(none.open());
         assertEquals(Set.of("operator"), none.operators());
         assertEquals(
-                new CellConfig.Security(true, Set.of("alice", "bob"), directory.resolve("tokens.txt")),
+                new CellConfig.Security(true, Set.of("alice", "bob"), directory.resolve("tokens.txt"), null),
                 read(MINIMAL + "security: {mode: open, operators: [alice, bob], tokens: tokens.txt}\n")
                         .security());
         assertEquals(
@@ -134,7 +134,8 @@ class ConfigFileTest {
                 read(MINIMAL
                                 + "security: {jwt: {keys: jwks.json, issuer: 'https://login.example', audience: lockservice}}\n")
                         .security()
-                        .jwt());
+                        .issuers()
+                        .get(0));
     }
 
     @Test
@@ -582,8 +583,8 @@ class ConfigFileTest {
     @Test
     void certificatesAreFoundBesideTheFile() throws IOException {
         CellConfig config = read(MINIMAL + "tls: {" + pems().substring(2) + "}\n");
-        CellConfig.Tls expected =
-                new CellConfig.Tls(directory.resolve("c.pem"), directory.resolve("k.pem"), directory.resolve("a.pem"));
+        CellConfig.Tls expected = new CellConfig.Tls(
+                directory.resolve("c.pem"), directory.resolve("k.pem"), directory.resolve("a.pem"), false);
         assertEquals(expected, config.tls());
         assertFalse(config.isHttps());
     }

@@ -488,7 +488,7 @@ final class AuthenticationTest {
 
     private Authenticator callers(boolean open) {
         return Authenticator.of(
-                CellConfig.of("paris", List.of()).withSecurity(new Security(open, Set.of("operator"), tokens)));
+                CellConfig.of("paris", List.of()).withSecurity(new Security(open, Set.of("operator"), tokens, null)));
     }
 
     private void write(String... principals) throws IOException {

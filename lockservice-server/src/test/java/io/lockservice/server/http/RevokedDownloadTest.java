@@ -46,7 +46,7 @@ final class RevokedDownloadTest {
                 directory.resolve("tokens.txt"),
                 StaticToken.of("operator", "old").line());
         callers = Authenticator.of(CellConfig.of("paris", List.of())
-                .withSecurity(new CellConfig.Security(false, Set.of("operator"), tokens)));
+                .withSecurity(new CellConfig.Security(false, Set.of("operator"), tokens, null)));
         Path file = directory.resolve("checkpoint-9");
         try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
             sparse.setLength(BYTES);

@@ -25,7 +25,7 @@ class CertificatesTest {
     Path directory = Path.of("");
 
     private final TestAuthority authority = new TestAuthority("authority");
-    private Tls own = new Tls(directory, directory, directory);
+    private Tls own = new Tls(directory, directory, directory, false);
     private Tls other = own;
 
     @BeforeEach
@@ -73,14 +73,14 @@ class CertificatesTest {
 
     @Test
     void aKeyOfAnotherCertificateIsNamed() {
-        String problem = problem(new Tls(own.certificate(), other.key(), own.authority()));
+        String problem = problem(new Tls(own.certificate(), other.key(), own.authority(), false));
         assertTrue(problem.contains("tls.key: is not the key of " + own.certificate()), problem);
     }
 
     @Test
     void aCertificateThatTheOthersWouldRefuseIsNamed() throws IOException {
         Path strangers = new TestAuthority("strangers").write(directory);
-        String stranger = problem(new Tls(own.certificate(), own.key(), strangers));
+        String stranger = problem(new Tls(own.certificate(), own.key(), strangers, false));
         assertTrue(stranger.contains("tls.certificate: of CN=replica-1 would be refused"), stranger);
         String expired = problem(files(authority.signExpired("replica-1"), "expired"));
         assertTrue(expired.contains("has expired: NotAfter"), expired);
@@ -117,10 +117,10 @@ class CertificatesTest {
     void filesThatAreNoCertificatesAreNamed() throws IOException {
         Path empty = Files.writeString(directory.resolve("empty.pem"), "");
         for (Tls wrong : new Tls[] {
-            new Tls(empty, own.key(), own.authority()),
-            new Tls(own.certificate(), empty, own.authority()),
-            new Tls(own.certificate(), own.key(), empty),
-            new Tls(own.key(), own.certificate(), own.authority())
+            new Tls(empty, own.key(), own.authority(), false),
+            new Tls(own.certificate(), empty, own.authority(), false),
+            new Tls(own.certificate(), own.key(), empty, false),
+            new Tls(own.key(), own.certificate(), own.authority(), false)
         }) {
             String problem = problem(wrong);
             assertTrue(problem.matches(".*: has no (certificate|private key) in PEM format"), problem);
@@ -132,13 +132,13 @@ class CertificatesTest {
         Path encrypted = Files.writeString(
                 directory.resolve("encrypted.key"),
                 "-----BEGIN ENCRYPTED PRIVATE KEY-----\nMII=\n-----END ENCRYPTED PRIVATE KEY-----\n");
-        String problem = problem(new Tls(own.certificate(), encrypted, own.authority()));
+        String problem = problem(new Tls(own.certificate(), encrypted, own.authority(), false));
         assertTrue(problem.contains("tls.key: is encrypted; give one without a passphrase"), problem);
     }
 
     private Tls files(TestAuthority.Owner owner, String name) throws IOException {
         Path certificate = owner.write(directory, name);
-        return new Tls(certificate, directory.resolve(name + ".key"), authority.write(directory));
+        return new Tls(certificate, directory.resolve(name + ".key"), authority.write(directory), false);
     }
 
     private static String problem(Tls tls) {

@@ -341,15 +341,6 @@ public final class CheckpointStore {
         DirectoryFiles.force(directory);
     }
 
-    /**
-     * Deletes all checkpoints except the {@code count} newest, and all files of each kind that was set aside except the
-     * two newest. Also deletes a partly fetched checkpoint if it is not newer than the newest one, or if its transfer
-     * has stopped.
-     */
-    public void keepNewest(int count) throws IOException {
-        keepNewest(count, 0);
-    }
-
     /** Lets {@code next} move each checkpoint away before {@link #keepNewest} deletes it. */
     public void offerDroppedTo(Consumer<Path> next) {
         keeper = next;
@@ -363,7 +354,13 @@ public final class CheckpointStore {
         }
     }
 
-    /** Same as {@link #keepNewest(int)}, but also keeps all checkpoints up to {@code keptThroughSlot}. */
+    /**
+     * Deletes all checkpoints except the {@code count} newest, and all files of each kind that was set aside except the
+     * two newest. Also deletes a partly fetched checkpoint if it is not newer than the newest one, or if its transfer
+     * has stopped.
+     *
+     * @param keptThroughSlot all checkpoints up to this slot stay too
+     */
     void keepNewest(int count, long keptThroughSlot) throws IOException {
         NavigableMap<Long, Path> bySlot = files();
         List<Path> newestFirst = List.copyOf(

@@ -43,26 +43,17 @@ public final class PrivateFiles {
         Files.createDirectories(directory, mode(directory, "rwx------"));
     }
 
-    /** Makes a file private that a library has created. It must be in a private directory, which protects it until then. */
-    public static void restrict(Path file) {
-        withdraw(file, "---rwxrwx");
-    }
-
     /**
      * Takes away the access of other users to something that an earlier release has created. The group keeps its access:
      * an operator may have granted that, and Kubernetes does it for an {@code fsGroup}.
      */
     public static void excludeOthers(Path path) {
-        withdraw(path, "------rwx");
-    }
-
-    private static void withdraw(Path path, String permissions) {
         if (!isPosix(path)) {
             return;
         }
         try {
             Set<PosixFilePermission> granted = Files.getPosixFilePermissions(path);
-            if (granted.removeAll(PosixFilePermissions.fromString(permissions))) {
+            if (granted.removeAll(PosixFilePermissions.fromString("------rwx"))) {
                 Files.setPosixFilePermissions(path, granted);
             }
         } catch (IOException refused) {

@@ -81,7 +81,7 @@ class CheckpointStoreTest {
             store.take(new Checkpoint(slot, ALONE, state.snapshot()));
         }
         open().recover();
-        store.keepNewest(2);
+        store.keepNewest(2, 0);
         try (Stream<String> lines = Files.lines(mappings)) {
             assertEquals(
                     List.of(),
@@ -229,7 +229,7 @@ class CheckpointStoreTest {
                 List.of(4L),
                 store.recover().kept().stream().map(CheckpointName::slot).toList());
         assertTrue(Files.exists(directory.resolve("checkpoint-0000000000000000006.differs")));
-        store.keepNewest(2);
+        store.keepNewest(2, 0);
         assertFalse(Files.exists(directory.resolve("checkpoint-0000000000000000003.differs")));
         assertEquals(ALONE, CheckpointStore.membersIn(directory));
     }
@@ -240,7 +240,7 @@ class CheckpointStoreTest {
         for (int slot = 1; slot <= 4; slot++) {
             write(5);
             store.take(new Checkpoint(slot, ALONE, state.snapshot()));
-            store.keepNewest(2);
+            store.keepNewest(2, 0);
         }
         assertEquals(
                 List.of(3L, 4L),

@@ -88,7 +88,7 @@ class CheckpointTransferTest {
             byte[] whole = Files.readAllBytes(from.fileOf(name));
             reader.read(name, 0, 10, 0);
             from.take(CheckpointFixture.checkpoint(8, 1));
-            from.keepNewest(1);
+            from.keepNewest(1, 0);
             assertFalse(Files.exists(from.fileOf(name)));
             assertEquals(
                     new Chunk(name, 20, Arrays.copyOfRange(whole, 20, whole.length)),
@@ -106,15 +106,15 @@ class CheckpointTransferTest {
         Path here = directory.resolve("to");
         assertEquals(CHUNK_BYTES, CheckpointStore.unfinishedBytes(here));
         to.take(CheckpointFixture.checkpoint(6, 1));
-        to.keepNewest(2);
+        to.keepNewest(2, 0);
         assertEquals(CHUNK_BYTES, to.incoming().resume(name));
         Files.setLastModifiedTime(to.incoming().fileOf(name), FileTime.fromMillis(0));
         assertEquals(0, CheckpointStore.unfinishedBytes(here));
-        to.keepNewest(2);
+        to.keepNewest(2, 0);
         assertFalse(Files.exists(to.incoming().fileOf(name)));
         to.incoming().resume(name);
         to.take(CheckpointFixture.checkpoint(7, 1));
-        to.keepNewest(2);
+        to.keepNewest(2, 0);
         assertFalse(Files.exists(to.incoming().fileOf(name)));
         to.incoming().resume(name);
         to.recover();
