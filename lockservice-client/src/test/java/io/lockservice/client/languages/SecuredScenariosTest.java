@@ -222,15 +222,29 @@ class SecuredScenariosTest {
                 .toList();
     }
 
-    /** A page has the commands for a checkout and for a package first. Each program is followed by what it prints. */
+    /** The reference has one line for each language, and this finds it by a word. */
+    private static String commandForPackage(String word) throws IOException {
+        return Files.readAllLines(ROOT.resolve("docs/reference/client-settings.md")).stream()
+                .filter(line -> line.contains("$PACKAGES") && line.contains(word))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** A page has the command for a checkout first. Each program is followed by what it prints. */
     @ParameterizedTest
     @CsvSource({
-        "PYTHON, python, main.py, python3 -m venv --without-pip --system-site-packages venv; . venv/bin/activate, venv/bin/python -W error main.py",
-        "GO, go, main.go, go mod init example.invalid/app, go run .",
-        "NODE, js, main.mjs, npm init --yes, node main.mjs"
+        "PYTHON, python, main.py, python3 -m venv --without-pip --system-site-packages venv; . venv/bin/activate, venv/bin/python -W error main.py, pip",
+        "GO, go, main.go, go mod init example.invalid/app, go run ., go get",
+        "NODE, js, main.mjs, npm init --yes, node main.mjs, npm"
     })
     void thePageInstallsAndRunsAsPrinted(
-            Language language, String kind, String file, String prepare, String run, @TempDir Path directory)
+            Language language,
+            String kind,
+            String file,
+            String prepare,
+            String run,
+            String installer,
+            @TempDir Path directory)
             throws Exception {
         // pip leaves its files in the sources.
         Path checkout = Files.createDirectories(directory.resolve("checkout/lockservice-client"));
@@ -248,8 +262,8 @@ class SecuredScenariosTest {
         for (int way = 0; way < 2; way++) {
             Path project = Files.createDirectory(directory.resolve("project-" + way));
             Files.writeString(project.resolve(file), programs.get(0));
-            Language.shell(
-                    project, variables, prepare + "\n" + blocks(language, "").get(way));
+            String install = way == 0 ? blocks(language, "").get(0) : commandForPackage(installer);
+            Language.shell(project, variables, prepare + "\n" + install);
             for (int i = 0; i < (way == 0 ? 1 : programs.size()); i++) {
                 Files.writeString(project.resolve(file), programs.get(i));
                 assertEquals(withoutTokens(outputs.get(i)), withoutTokens(Language.shell(project, variables, run)));
