@@ -21,7 +21,52 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** What a fleet and its operator do on an ordinary day. */
+/**
+ * What a fleet and its operator do on an ordinary day.
+ *
+ * <p>200 programs use the Go client with its defaults, and 24 each the Python, Node and Java clients. Each has a client of its own, but
+ * up to 100 of one language share a process. A program holds a lock for its whole life, registers, campaigns, watches a setting and
+ * follows two services. It reads every 10 s and waits for another lock every 20 s. Twenty programs share a service, an election and that
+ * lock.
+ *
+ * <p>24 more programs use plain HTTP, with leases and timeouts of 30 s. They do not campaign, and each failed request counts as an
+ * error. A third of all programs are given only the observer, and the others the voters in three orders.
+ *
+ * <p>These are the steps. Nobody may get an error, unless the step allows it:
+ *
+ * <ul>
+ *   <li>canaries: one program of each kind starts and stops.
+ *   <li>start: the programs start within 50 s.
+ *   <li>{@code quiet}: they work for 25 s.
+ *   <li>{@code together}: all at once reread a setting of 100 kB twice, list 200 files and lock. Then exactly those that were given the
+ *       observer must be there, or return there.
+ *   <li>{@code deploy}: all are replaced within 50 s.
+ *   <li>{@code death}: the leader is killed, and is started again after 25 s. Errors are allowed for plain HTTP.
+ *   <li>{@code restart}: the voters have a rolling restart, with 25 s between them. Errors are allowed for plain HTTP.
+ *   <li>{@code alerts}: Prometheus must have fired no alert so far. The day is too short for those that wait five minutes or more.
+ *   <li>{@code starve}: for 10 s, signals let each replica run only for a part of the time. Most reads must take over 0.3 s. Errors are
+ *       allowed for all.
+ *   <li>{@code rush}: three Go programs arrive for each that gets in, until their number has doubled. All must get in afterwards. Errors
+ *       are allowed for all.
+ *   <li>stop: the programs stop within 17 s.
+ * </ul>
+ *
+ * <p>The day also fails if a program loses a lock or a leadership, or gets a wrong answer. After each step, all programs must know the
+ * instances of their services, and each election must have one leader. After an overload, the day waits until no call has failed for 13
+ * s.
+ *
+ * <p>Each step prints its length, the servers' CPU time, the times of the calls, and these figures. It does not fail for a high cost.
+ *
+ * <ul>
+ *   <li>errors: failed calls, lost sessions, and the failures that the Python, Go and Node clients log. {@code errors.log} in the
+ *       printed directory has them all.
+ *   <li>new connections: all that the network namespace has accepted, also from plain HTTP, between replicas, and for other tests.
+ *   <li>connections each: the open connections of a program at the end of the step.
+ *   <li>attempts each: attempts for each call. Polls and keep-alives are calls. A keep-alive of Java counts as one attempt, because that
+ *       client does not report its retries.
+ *   <li>after an overload: the time until the last error. The rush also prints how many programs arrive and get in each second.
+ * </ul>
+ */
 final class OrdinaryDay {
     /** The steps between the start and the stop. An overload may rightly fire alerts, so they are checked before it. */
     static final String STEPS = "quiet,together,deploy,quiet,death,restart,together,alerts,starve,rush";

@@ -10,7 +10,27 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs an {@link OrdinaryDay}. {@code docs/changing/testing.md} explains the properties. */
+/**
+ * Runs an {@link OrdinaryDay}.
+ *
+ * <p>With fewer than eight cores, the replicas run without socket loops and without Java's optimising compiler, which would take half of
+ * the CPU time. With fewer than four, the fleet has half of its programs.
+ *
+ * <p>Properties choose a smaller or a larger day, as in
+ * {@code .ci/test OrdinaryDayIT -Dday.go=12 -Dday.others=3 -Dday.seconds=4 -Dday.steps=death,restart,rush}:
+ *
+ * <ul>
+ *   <li>{@code day.go}, {@code day.others} (default: 200, 24, or half): the number of programs in Go, and of each other kind.
+ *       {@code day.python}, {@code day.node}, {@code day.java} and {@code day.http} set one kind.
+ *   <li>{@code day.steps} (default: all, {@code quiet} and {@code together} twice): the steps between start and stop.
+ *   <li>{@code day.seconds} (default: 50): the length of the start and of {@code deploy}. The stop, {@code quiet} and the pauses around
+ *       restarts change with it.
+ *   <li>{@code day.cpuPercent} (default: 15): the part of the time in which a starved replica runs, up to 25.
+ *   <li>{@code day.cores} (default: the machine's): the cores for which the day chooses the replicas' options and the fleet.
+ *   <li>{@code day.observer} (default: {@code true}): whether the cell has an observer.
+ *   <li>{@code day.release}: the version of an earlier server, which runs without an observer.
+ * </ul>
+ */
 @Tag("day")
 @Needs(LINUX)
 class OrdinaryDayIT {

@@ -16,7 +16,26 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Holders in every client meet pauses, stalled disks and lost packets. It tests what {@code docs/using/guarantees.md} promises for those. */
+/**
+ * Holders in every client meet pauses, stalled disks and lost packets. It tests what {@code docs/using/guarantees.md} promises for
+ * those.
+ *
+ * <p>These are the steps. Nobody may get an error, unless the step allows it:
+ *
+ * <ul>
+ *   <li>{@code pauses}: the leader pauses for 0.4 to 0.9 s, 11 times.
+ *   <li>{@code all-pause}: all replicas pause for 0.7 to 1.5 s. The leader must stay.
+ *   <li>{@code stutter}: the leader runs for 0.1 s after each 0.3 s, and then after each 0.4 s.
+ *   <li>{@code throttle}: the leader runs for 20 ms of each 100.
+ *   <li>{@code loss}: 1 % of the packets are lost for 25 s.
+ *   <li>{@code disk}: the leader's file system is frozen for 1.5, 3 and 15 s. The leader must stay.
+ *   <li>{@code two-disks}: so is a follower's, both for 10 s. The leader must stay. Errors are allowed for writers.
+ *   <li>{@code blip}: the network is gone for 1 s. Errors are allowed for plain requests.
+ *   <li>{@code hang}, {@code death}: a follower and then the leader hang for 14 s, or their machines die. Errors are allowed for plain
+ *       requests.
+ *   <li>{@code outage}: the commands end, and the network is gone for 2 s. Errors are allowed for plain requests.
+ * </ul>
+ */
 final class RoughDay {
     static final String STEPS = "pauses,all-pause,stutter,throttle,loss,disk,two-disks,blip,hang,death,outage";
 

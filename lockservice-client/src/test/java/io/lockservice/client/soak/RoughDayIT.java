@@ -21,8 +21,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs a {@link RoughDay}. Its packet filters and mounts must not outlast it, so it has a process with namespaces of its own. Needs root.
- * {@code docs/changing/testing.md} explains the properties.
+ * Runs a {@link RoughDay}. Its packet filters and mounts must not outlast it, so it has a process with namespaces of its own. Needs
+ * root.
+ *
+ * <p>{@code day.steps} and {@code day.release} work as in {@link OrdinaryDayIT}. {@code day.holders} sets the programs of each language
+ * on each way, and {@code day.outageMs} the length of the outage, as in {@code .ci/test RoughDayIT -Dday.steps=outage -Dday.holders=1}.
  */
 @Tag("rough")
 @Needs(LINUX)

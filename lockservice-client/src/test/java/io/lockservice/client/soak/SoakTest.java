@@ -22,7 +22,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs a {@link Soak} for {@code -Dsoak.minutes}, with a round of each client every {@code -Dsoak.paceMs}. Its files stay in {@code target}. */
+/**
+ * Runs a {@link Soak} for {@code -Dsoak.minutes}, with a round of each client every {@code -Dsoak.paceMs}. Its files stay in {@code
+ * target}.
+ *
+ * <p>The pace is 10 s by default. The replicas get only 128 MiB of heap, so that their bounded tables are full early and do not look
+ * like a leak. Leases are long, so that a busy machine does not fail the run. Of the replicas that are restarted, only the disk is
+ * measured. Backups are downloaded, but not restored.
+ *
+ * <p>The run fails on a wrong answer, on a client that is stuck or finds the cell unavailable in half of its rounds, or on an error in a
+ * replica's log. It also fails if live heap, direct memory, threads, descriptors, series of metrics or disk keep growing. For that it
+ * takes the lowest value of a curve in each of the last three quarters, and in each of the last three ninths. That value must not rise
+ * twice in a row by more than 256 KiB of memory, 4 MiB of disk, or a count of 2. For parts below ten minutes, four times as much is
+ * allowed.
+ */
 @Tag("manual")
 @Needs(LINUX)
 class SoakTest {
