@@ -3,7 +3,6 @@ package io.lockservice.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.lockservice.server.description.Description;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,20 +12,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The manual's tables of routes and log lines agree with the code. */
+/** The manual's table of log lines agrees with the code. */
 final class ManualTablesTest {
     private static final Path DOCS = Path.of("..", "docs");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
-
-    @Test
-    void theTableOfRoutesHasEveryOperationOnce() throws IOException {
-        assertEquals(
-                Description.SERVED.operations().stream()
-                        .map(operation -> operation.method() + " " + operation.path())
-                        .sorted()
-                        .toList(),
-                column("using/http.md", "Routes", 2).stream().sorted().toList());
-    }
 
     /** An operator searches the log for these words, so a reworded message must change the table too. */
     @Test

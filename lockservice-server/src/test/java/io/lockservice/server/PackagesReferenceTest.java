@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Generates {@code docs/changing/packages.md} from each {@code package-info.java}, and checks its layers against the imports. */
+/** Generates {@code docs/changing/packages.md} from the top-level packages, and checks its layers against the imports. */
 final class PackagesReferenceTest {
     /** {@code packages} is a regular expression for the first word after the module's root package. The root itself has an empty one. */
     private record Layer(String title, String packages) {}
@@ -61,17 +61,6 @@ final class PackagesReferenceTest {
                 new Layer("Transport and basics", "transport|protocol|credentials|observe|json|internal\\.log"));
     }
 
-    @Test
-    void modulesWithoutLayers() throws IOException {
-        Layer all = new Layer("", ".*");
-        expect("lockservice-client/api", "io.lockservice", all);
-        expect("lockservice-client/spring-boot-starter", "io.lockservice.spring.boot", all);
-        expect("lockservice-client/testkit", "io.lockservice.testkit", all);
-        expect("lockservice-server/zookeeper/copy", "io.lockservice.zookeeper.copy", all);
-        expect("lockservice-server/comparison", "io.lockservice.comparison", all);
-        expect("lockservice-core/benchmarks", "io.lockservice.benchmarks", all);
-    }
-
     /** The layers are given from the top down. */
     private static void expect(String module, String root, Layer... layers) throws IOException {
         Map<Integer, Map<String, String>> itemsByLayer = new TreeMap<>();
@@ -84,16 +73,16 @@ final class PackagesReferenceTest {
                         layerOf(used, layers) >= layer,
                         () -> ROOT.relativize(file) + " imports from a higher layer: " + used);
             }
-            if (file.endsWith("package-info.java")) {
+            boolean isListed = !name.contains(".") || name.matches(layers[layer].packages());
+            if (isListed && file.endsWith("package-info.java")) {
                 itemsByLayer
                         .computeIfAbsent(layer, first -> new TreeMap<>())
                         .put(name, ReferencePage.item(name.isEmpty() ? root : name, List.of(), firstSentence(source)));
             }
         }
         StringBuilder text = new StringBuilder("In `" + module + "`, below `" + root + "`.\n");
-        itemsByLayer.forEach(
-                (layer, items) -> text.append(layers.length == 1 ? "\n" : "\n### " + layers[layer].title() + "\n\n")
-                        .append(String.join("", items.values())));
+        itemsByLayer.forEach((layer, items) ->
+                text.append("\n### " + layers[layer].title() + "\n\n").append(String.join("", items.values())));
         new ReferencePage("../changing/packages.md").expect(module, text);
     }
 

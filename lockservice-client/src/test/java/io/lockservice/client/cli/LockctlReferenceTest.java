@@ -5,6 +5,7 @@ import io.lockservice.reference.CommandReference;
 import io.lockservice.reference.ReferencePage;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,6 +33,15 @@ class LockctlReferenceTest {
         PAGE.expect("index", index);
         PAGE.expect("options", CommandReference.arguments(lockctl));
         PAGE.expect("exit statuses", statuses);
-        PAGE.expect("commands", sections);
+        String commands = sections.toString();
+        StringBuilder frequent = new StringBuilder();
+        for (String option : List.of("--stale", "--reason TEXT")) {
+            String item = ReferencePage.findAll("(?m)^(- `" + option + "`: .*\n)", commands)
+                    .get(0);
+            frequent.append(item);
+            commands = commands.replace(item, "- [`" + option + "`](#options-of-many-commands)\n");
+        }
+        PAGE.expect("frequent options", frequent);
+        PAGE.expect("commands", commands);
     }
 }
