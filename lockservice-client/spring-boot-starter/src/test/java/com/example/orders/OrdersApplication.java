@@ -1,6 +1,9 @@
 package com.example.orders;
 
+import io.lockservice.Hold;
+import io.lockservice.LeaderWork;
 import io.lockservice.LeadershipEvent;
+import io.lockservice.Leads;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.slf4j.Logger;
@@ -12,6 +15,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Component;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
@@ -28,6 +32,15 @@ public class OrdersApplication {
     @LoadBalanced
     RestClient.Builder http() {
         return RestClient.builder();
+    }
+}
+
+@Component
+@Leads("dispatcher")
+class Dispatcher implements LeaderWork<RuntimeException> {
+    @Override
+    public void lead(Hold hold) throws InterruptedException {
+        hold.waitLost();
     }
 }
 

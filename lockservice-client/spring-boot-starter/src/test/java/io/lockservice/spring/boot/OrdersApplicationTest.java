@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.example.orders.OrdersApplication;
+import io.lockservice.LeadershipEvent;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Session;
 import io.lockservice.client.observe.ClientObserver;
@@ -26,10 +27,11 @@ import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.integration.leader.event.OnGrantedEvent;
 
 /** Two instances of the application in docs/using/spring-boot.md, with a real cell. */
 @Tag("long")
@@ -48,13 +50,18 @@ class OrdersApplicationTest {
                         "--spring.cloud.loadbalancer.cache.enabled=false",
                         "--management.endpoints.web.exposure.include=*",
                         "--management.endpoint.health.show-details=always",
-                        "--lockservice.urls=" + String.join(",", cell.urls()),
-                        "--lockservice.leader.role=dispatcher");
+                        "--lockservice.urls=" + String.join(",", cell.urls()));
     }
 
     /** Notes when the instance leads, and when a scheduled task has acquired its lock. */
     private void watch(GenericApplicationContext context) {
-        context.addApplicationListener((ApplicationListener<OnGrantedEvent>) granted -> leaders.add(context));
+        context.addApplicationListener((ApplicationListener<ApplicationEvent>) event -> {
+            if (event instanceof PayloadApplicationEvent<?> sent
+                    && sent.getPayload() instanceof LeadershipEvent change
+                    && change.leads()) {
+                leaders.add(context);
+            }
+        });
         context.registerBean(
                 "watch",
                 SmartInitializingSingleton.class,

@@ -43,7 +43,9 @@ class HostsIT {
     private static final String FULL_WITH_OLD_NETTY = "old-netty";
     private static final String BOTH_STARTERS = "both-starters";
     private static final String SHADED = "<artifactId>lockservice-spring-boot-starter-shaded</artifactId>";
-    private static final String LEADS = "(this instance leads: (?!importer))";
+    private static final String INTEGRATION = "<dependency><groupId>org.springframework.boot</groupId>"
+            + "<artifactId>spring-boot-starter-integration</artifactId></dependency>";
+    private static final String LEADS = "(this instance leads: (?!importer|mailer))";
     private static final String IMPORTER =
             "lockservice-client/spring-boot-starter/src/test/java/com/example/leaders/Importer.java";
 
@@ -120,7 +122,13 @@ class HostsIT {
                 .replace("</project>", block(full, "Add these lines:\n\n```xml") + "</project>");
     }
 
-    private static Path addSpring(MavenBuilds builds, String name, String pom) throws IOException {
+    /** One application is built as printed. The others also get Spring Integration, and a role. */
+    private static boolean hasRole(String name) throws IOException {
+        return !page().contains("<version>" + name + "</version>");
+    }
+
+    private static Path addSpring(MavenBuilds builds, String name, String printed) throws IOException {
+        String pom = hasRole(name) ? printed.replaceFirst("(?m)^  </dependencies>", INTEGRATION + "$0") : printed;
         // One run of Maven builds all, so their names must differ.
         Path application = builds.add(name, pom.replace(">com.example<", ">com.example.boot-" + name + "<"));
         for (String file : List.of("OrdersApplication.java", "Migration.java")) {
@@ -131,7 +139,9 @@ class HostsIT {
         write(
                 application.resolve("src/main/java/com/example/orders/Importer.java"),
                 Files.readString(ROOT.resolve(IMPORTER)).replace("example.leaders", "example.orders"));
-        write(application.resolve("src/main/resources/application.yml"), block(page(), "```yaml"));
+        write(
+                application.resolve("src/main/resources/application.yml"),
+                block(page(), "```yaml") + (hasRole(name) ? "lockservice.leader.roles: mailer\n" : ""));
         return application;
     }
 
@@ -167,23 +177,26 @@ class HostsIT {
         assertTested(version);
         RunningProgram first = startSpring(version, "a");
         assertEquals(version, first.await("Spring Boot ::\\s+\\(v(.*)\\)"));
-        assertSpringWorks(first);
+        assertSpringWorks(first, version);
         assertHandOver(first, startSpring(version, "b"), "/ls/local/orders/locks/dispatcher");
     }
 
     @Test
     void theShadedStarterLeavesTheWorkToTheOther() throws Exception {
         RunningProgram application = startSpring(BOTH_STARTERS, "a");
-        assertSpringWorks(application);
+        assertSpringWorks(application, BOTH_STARTERS);
         assertEquals(1, application.all("(starter-shaded does nothing)").size());
     }
 
-    private void assertSpringWorks(RunningProgram application) throws Exception {
+    private void assertSpringWorks(RunningProgram application, String name) throws Exception {
         String port = application.await("^set in the cell: Tomcat started on port (\\d+)");
         awaitOnce(application, "(only this instance writes the report now)");
         awaitOnce(application, "(I hold the lock, with token)");
         awaitOnce(application, LEADS);
         awaitOnce(application, "(this instance leads: importer)");
+        if (hasRole(name)) {
+            awaitOnce(application, "(this instance leads: mailer)");
+        }
         awaitReply("GET", port, "/ask", "another instance has 3");
     }
 
