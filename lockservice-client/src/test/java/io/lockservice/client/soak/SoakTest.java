@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
  * Runs a {@link Soak} for {@code -Dsoak.minutes}, with a round of each client every {@code -Dsoak.paceMs}. Its files stay in {@code
  * target}.
  *
- * <p>The pace is 10 s by default. The replicas get only 128 MiB of heap, so that their bounded tables are full early and do not look
+ * <p>By default each client starts a round every 10 s. The replicas get only 128 MiB of heap, so that their bounded tables are full early and do not look
  * like a leak. Leases are long, so that a busy machine does not fail the run. Of the replicas that are restarted, only the disk is
  * measured. Backups are downloaded, but not restored.
  *
