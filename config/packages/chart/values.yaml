@@ -58,14 +58,14 @@ storage:
 # All replicas and clients use TLS. Each pod can read the keys of all replicas. Replicas read changed secrets without a restart.
 tls:
   # A secret with files of `lockctl certs`: authority.pem, replica-ID.pem and replica-ID.key, and optionally withdrawn.txt.
-  # Default: NAME-certs.
+  # Default: NAME-certs. Beside an issuer, only authority.pem and withdrawn.txt count, and the default is to trust the issuer's ca.crt.
   secret: ""
   # jdk or boringssl; see tls.engine in config/cell.yaml. Choose boringssl for a new cell with the keys of `lockctl certs`. Default: jdk.
   engine: ""
-  # With an issuer, cert-manager creates the certificates instead.
+  # With an issuer, cert-manager creates the replicas' certificates. See "Use cert-manager" in the manual: the CA must keep its key.
   certManager:
-    # Such as {kind: Issuer, name: lockservice}. It must provide ca.crt, as the issuers CA and Vault do. Use it for this cell alone:
-    # whoever gets a certificate for the common name `operator` administers the cell.
+    # Such as {kind: Issuer, name: lockservice-ca}. Without `tls.secret` it must provide ca.crt, as the issuers CA and Vault do.
+    # Use it for this cell alone: whoever gets a certificate for the common name `operator` administers the cell.
     issuer: {}
     # Host names and addresses for the certificates besides those inside the cluster, such as those of a load balancer.
     dnsNames: []

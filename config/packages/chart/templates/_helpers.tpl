@@ -12,6 +12,11 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | replace "+" "_" | quote }}
 {{ .Values.tls.secret | default (printf "%s-certs" (include "lockservice.name" .)) }}
 {{- end }}
 
+{{- /* Not empty if each replica trusts the ca.crt beside its own certificate. That file cannot hold both CAs during a change. */}}
+{{- define "lockservice.trustsIssuer" -}}
+{{ if and .Values.tls.certManager.issuer (not .Values.tls.secret) }}true{{ end }}
+{{- end }}
+
 {{- /* The voters and the observers each have a StatefulSet, Services and a label `app` with their name. */}}
 {{- define "lockservice.groups" -}}
 {{- $name := include "lockservice.name" . }}
@@ -91,7 +96,7 @@ tokenFile: kubernetes.token
   {{- $address := set (pick . "id" "host" "observer") "listen" "0.0.0.0" }}
   {{- $replicas = append $replicas (merge $address (include "lockservice.ports" $ | fromYaml)) }}
 {{- end }}
-{{- $authority := empty .Values.tls.certManager.issuer | ternary "authority.pem" "authority-{id}.pem" }}
+{{- $authority := include "lockservice.trustsIssuer" . | empty | ternary "authority.pem" "authority-{id}.pem" }}
 {{- $tls := dict "http" true "authority" $authority "certificate" "replica-{id}.pem" "key" "replica-{id}.key" }}
 {{- with .Values.tls.engine }}{{ $_ := set $tls "engine" . }}{{ end }}
 {{- $cell := dict "cell" .Values.cell "replicas" $replicas "tls" $tls }}

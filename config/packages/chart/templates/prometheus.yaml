@@ -22,7 +22,7 @@ spec:
       tlsConfig:
         serverName: {{ $group.name }}
         ca:
-          {{- if .Values.tls.certManager.issuer }}
+          {{- if include "lockservice.trustsIssuer" . }}
           secret: {name: {{ $name }}-replica-1, key: ca.crt}
           {{- else }}
           secret: {name: {{ include "lockservice.tlsSecret" . | quote }}, key: authority.pem}

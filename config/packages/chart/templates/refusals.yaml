@@ -20,9 +20,6 @@
 {{- range $key, $_ := pick (.Values.config | default dict) "cell" "replicas" "tls" }}
   {{- fail (printf "the chart sets config.%s itself: use the value `%s`" $key $key) }}
 {{- end }}
-{{- if and .Values.tls.secret .Values.tls.certManager.issuer }}
-  {{- fail "set either tls.secret or tls.certManager.issuer" }}
-{{- end }}
 {{- if and (.Values.dns.fallback).enabled (not (and .Values.dns.enabled (int ((.Values.config).dns).staleTtlMs))) }}
   {{- fail "dns.fallback needs dns.enabled, and stale answers: set config.dns.staleTtlMs to 1000" }}
 {{- end }}

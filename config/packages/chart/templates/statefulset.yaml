@@ -115,9 +115,16 @@ spec:
               - secret:
                   name: {{ $name }}-replica-{{ $id }}
                   items:
+                    {{- if include "lockservice.trustsIssuer" $ }}
                     - {key: ca.crt, path: authority-{{ $id }}.pem}
+                    {{- end }}
                     - {key: tls.crt, path: replica-{{ $id }}.pem}
                     - {key: tls.key, path: replica-{{ $id }}.key}
+              {{- end }}
+              {{- /* Only these two files, because the secret may still have the replicas' former certificates. */}}
+              {{- with .Values.tls.secret }}
+              - secret: {name: {{ quote . }}, items: [{key: authority.pem, path: authority.pem}]}
+              - secret: {name: {{ quote . }}, items: [{key: withdrawn.txt, path: withdrawn.txt}], optional: true}
               {{- end }}
               {{- else }}
               - secret: {name: {{ include "lockservice.tlsSecret" . | quote }}}
