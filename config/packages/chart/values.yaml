@@ -39,10 +39,16 @@ observers:
   # Default: those of the voters.
   nodeSelector: {}
   tolerations: []
+  affinity: {}
+  topologySpreadConstraints: []
 
 # The Java heap of a replica. Give it at least 256: see docs/running/deploy.md.
 # Its container gets twice as much memory, and at least 512 MiB more.
 heapMiB: 512
+# Further options for Java, such as "-Dhttps.proxyHost=proxy.example -Dhttps.proxyPort=3128". Java prints them, so give no secret here.
+javaOptions: ""
+# Further variables of the replicas, as in a container's `env`, such as [{name: TZ, value: Europe/Paris}].
+extraEnv: []
 
 # The container's other resources. A limit on CPU time pauses a busy leader, which may then lose its lease.
 resources:
@@ -144,13 +150,22 @@ maintenance: false
 # No two replicas run on nodes with the same value of this label. topology.kubernetes.io/zone gives each its own zone, and "" lets
 # them share a node.
 spreadBy: kubernetes.io/hostname
+# As in a pod's spec. The rule of `spreadBy` holds too. The pod of the update job gets only the `nodeAffinity`.
+affinity: {}
+# As in a pod's spec, such as [{maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule}]. Without a
+# `labelSelector`, a constraint counts the voters, or the observers.
+topologySpreadConstraints: []
+# Labels for all objects and pods, except the volumes' claims: Kubernetes refuses a change of those. The label `app` is the chart's own.
+commonLabels: {}
 # Of the replicas' pods. To restart the replicas, change an annotation.
 podAnnotations: {}
 # The following apply to the pod of the update job too.
+podLabels: {}
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
-# If the cluster assigns ids, as OpenShift does, set the first three to null.
+# If the cluster assigns ids, as OpenShift does, set the first three to null. With Argo CD, do that in `values`: `valuesObject` drops
+# each null.
 podSecurityContext:
   runAsUser: 730
   runAsGroup: 730

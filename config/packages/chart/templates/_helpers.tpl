@@ -3,6 +3,15 @@
 {{- end }}
 
 {{- define "lockservice.labels" -}}
+{{ merge (include "lockservice.ownLabels" . | fromYaml) (.Values.commonLabels | default dict) | toYaml }}
+{{- end }}
+
+{{- /* What the values add to the labels of each pod. */}}
+{{- define "lockservice.podLabels" -}}
+{{ mergeOverwrite (dict) (.Values.commonLabels | default dict) (.Values.podLabels | default dict) | toYaml }}
+{{- end }}
+
+{{- define "lockservice.ownLabels" -}}
 app.kubernetes.io/name: lockservice
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | replace "+" "_" | quote }}
@@ -42,7 +51,7 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | replace "+" "_" | quote }}
   service: {{ $observers.service | default $internal | toJson }}
   dnsServices:
     dns: {{ $observers.dnsService | default $internal | toJson }}
-  placement: {{ pick $observers "nodeSelector" "tolerations" | toJson }}
+  placement: {{ pick $observers "nodeSelector" "tolerations" "affinity" "topologySpreadConstraints" | toJson }}
 {{- end }}
 
 {{- /* What follows the name of a Service in its full host name. An upgrade with --reuse-values may lack `clusterDomain`. */}}

@@ -20,6 +20,21 @@
 {{- range $key, $_ := pick (.Values.config | default dict) "cell" "replicas" "tls" }}
   {{- fail (printf "the chart sets config.%s itself: use the value `%s`" $key $key) }}
 {{- end }}
+{{- range $value, $labels := pick .Values "commonLabels" "podLabels" }}
+  {{- if hasKey ($labels | default dict) "app" }}
+    {{- fail (printf "the chart finds its replicas by the label `app`: remove it from %s" $value) }}
+  {{- end }}
+{{- end }}
+{{- range .Values.extraEnv }}
+  {{- if eq .name "JDK_JAVA_OPTIONS" }}
+    {{- fail "the chart sets JDK_JAVA_OPTIONS itself: use the value `javaOptions`" }}
+  {{- else if eq .name "POD" }}
+    {{- fail "a replica takes its id from the variable POD: remove it from extraEnv" }}
+  {{- end }}
+{{- end }}
+{{- if regexMatch "-Xmx|-XX:MaxHeapSize" (.Values.javaOptions | default "") }}
+  {{- fail "the container's memory must fit the heap: set `heapMiB`, and remove the heap's size from javaOptions" }}
+{{- end }}
 {{- if and (.Values.dns.fallback).enabled (not (and .Values.dns.enabled (int ((.Values.config).dns).staleTtlMs))) }}
   {{- fail "dns.fallback needs dns.enabled, and stale answers: set config.dns.staleTtlMs to 1000" }}
 {{- end }}

@@ -4,8 +4,23 @@
 {{- range $group := include "lockservice.groups" . | fromYamlArray }}
 {{- with and $group.count $ }}
 {{- $pod := include "lockservice.pod" . | fromYaml }}
-{{- range $key, $value := $group.placement }}
-  {{- if $value }}{{ $_ := set $pod $key $value }}{{ end }}
+{{- range $placement := list (pick .Values "affinity" "topologySpreadConstraints") $group.placement }}
+  {{- range $key, $value := $placement }}
+    {{- if $value }}{{ $_ := set $pod $key (deepCopy $value) }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- $selector := dict "matchLabels" (dict "app" $group.name) }}
+{{- /* The rule of `spreadBy` joins those of `affinity`, so that no further rule puts two replicas on one node. */}}
+{{- with .Values.spreadBy }}
+  {{- $required := "requiredDuringSchedulingIgnoredDuringExecution" }}
+  {{- $affinity := $pod.affinity | default dict }}
+  {{- $apart := $affinity.podAntiAffinity | default dict }}
+  {{- $_ := set $apart $required (append (get $apart $required | default list) (dict "topologyKey" . "labelSelector" $selector)) }}
+  {{- $_ := set $pod "affinity" (set $affinity "podAntiAffinity" $apart) }}
+{{- end }}
+{{- /* Without a selector, a constraint would count no pods. */}}
+{{- range $pod.topologySpreadConstraints }}
+  {{- if not (hasKey . "labelSelector") }}{{ $_ := set . "labelSelector" $selector }}{{ end }}
 {{- end }}
 {{- /* Only a leader writes backups. */}}
 {{- $backups := and (not $group.observes) .Values.backup.claim }}
@@ -33,7 +48,7 @@ spec:
     matchLabels: {app: {{ $group.name }}}
   template:
     metadata:
-      labels: {app: {{ $group.name }}}
+      labels: {{ set (include "lockservice.podLabels" . | fromYaml) "app" $group.name | toJson }}
       annotations:
         {{- range $key, $value := .Values.podAnnotations }}
         {{ quote $key }}: {{ quote $value }}
@@ -49,14 +64,6 @@ spec:
       serviceAccountName: {{ $name }}-replicas
       # Kubernetes would fill in this older name itself, and restore the account from it after the value is turned off.
       serviceAccount: {{ $name }}-replicas
-      {{- end }}
-      {{- with .Values.spreadBy }}
-      affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: {{ quote . }}
-              labelSelector:
-                matchLabels: {app: {{ $group.name }}}
       {{- end }}
       # A replica that gets TERM hands over its leadership and ends within five seconds.
       terminationGracePeriodSeconds: 15
@@ -89,7 +96,10 @@ spec:
           env:
             - name: POD
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            - {name: JDK_JAVA_OPTIONS, value: -Xmx{{ $heap }}m}
+            - {name: JDK_JAVA_OPTIONS, value: {{ printf "-Xmx%dm %s" $heap (.Values.javaOptions | default "") | trim | quote }}}
+            {{- range .Values.extraEnv }}
+            - {{ toJson . }}
+            {{- end }}
           resources: {{ merge (deepCopy (.Values.resources | default dict)) (dict "requests" $memory "limits" $memory) | toJson }}
           ports:
             {{- range $key, $port := include "lockservice.ports" . | fromYaml }}
@@ -168,6 +178,8 @@ metadata:
   labels: {{- include "lockservice.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
+  # A cell without a majority has no ready pod. It would otherwise block the drain of each of its nodes.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {app: {{ $name }}}
 {{- if .Values.tokens.serviceAccounts }}

@@ -55,10 +55,14 @@ spec:
   template:
     metadata:
       # The sidecar of a service mesh would keep the job from ending.
-      labels: {sidecar.istio.io/inject: "false"}
+      labels: {{ set (include "lockservice.podLabels" . | fromYaml) "sidecar.istio.io/inject" "false" | toJson }}
       annotations: {linkerd.io/inject: disabled}
     spec:
       {{- include "lockservice.pod" . | nindent 6 }}
+      {{- /* A rule that keeps pods apart could leave no node for the job. */}}
+      {{- with (.Values.affinity).nodeAffinity }}
+      affinity: {nodeAffinity: {{ toJson . }}}
+      {{- end }}
       serviceAccountName: {{ $name }}-update
       restartPolicy: Never
       containers:
