@@ -89,7 +89,7 @@ class ReleasedChartTest {
             if (value.getValue().has("properties") || name.contains("[]") || name.matches("global|enabled")) {
                 continue;
             }
-            // The chart refuses a secret together with an issuer.
+            // Beside an issuer, the secret has another meaning.
             boolean isAlone = name.equals("tls.secret");
             String change = name + sample(name, value.getValue());
             if (render(chart, isAlone ? change : FEATURES + "," + change)
