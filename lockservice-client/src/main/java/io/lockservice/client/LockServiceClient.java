@@ -13,6 +13,7 @@ import io.lockservice.client.internal.HostLookups;
 import io.lockservice.client.internal.RefusedFences;
 import io.lockservice.client.internal.Retries;
 import io.lockservice.client.internal.libraries.Libraries;
+import io.lockservice.client.internal.log.MacDnsWarning;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.Observers;
 import io.lockservice.client.observe.UserCode;
@@ -179,7 +180,8 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     private static LockServiceClient create(ClientOptions options) {
-        Vertx ownedVertx = options.vertx() == null ? createOwnVertx() : null;
+        Vertx ownedVertx =
+                options.vertx() == null ? MacDnsWarning.hiddenDuring(LockServiceClient::createOwnVertx) : null;
         Vertx vertx = options.vertx() == null ? ownedVertx : options.vertx();
         if (vertx == null) {
             throw new IllegalStateException("no Vert.x");
