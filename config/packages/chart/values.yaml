@@ -45,7 +45,8 @@ observers:
 # The Java heap of a replica. Give it at least 256: see docs/running/deploy.md.
 # Its container gets twice as much memory, and at least 512 MiB more.
 heapMiB: 512
-# Further options for Java, such as "-Dhttps.proxyHost=proxy.example -Dhttps.proxyPort=3128". Java prints them, so give no secret here.
+# Further options for Java, which prints them, so give no secret here. For a proxy:
+# "-Dhttps.proxyHost=proxy.example -Dhttps.proxyPort=3128 -Dhttp.nonProxyHosts=kubernetes.default.svc".
 javaOptions: ""
 # Further variables of the replicas, as in a container's `env`, such as [{name: TZ, value: Europe/Paris}].
 extraEnv: []

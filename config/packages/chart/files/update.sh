@@ -12,8 +12,10 @@ api() {
     printf 'Authorization: Bearer %s' "$(cat $account/token)" | curl -sS --max-time 20 --noproxy '*' --cacert $account/ca.crt \
         -H @- -H 'Content-Type: application/json' "$@" "https://kubernetes.default.svc/$path?pretty=false"
 }
-# Prints the first string or number with this key in $reply.
-field() { printf %s "$reply" | grep -oE "\"$1\":(\"[^\"]*\"|[0-9]+)" | head -n 1 | cut -d : -f 2- | tr -d '"'; }
+# Prints the first string with this key in $reply.
+field() { printf %s "$reply" | grep -oE "\"$1\":\"[^\"]*\"" | head -n 1 | cut -d : -f 2- | tr -d '"'; }
+# The same for a number, which no label with that key can hide.
+number() { printf %s "$reply" | grep -oE "\"$1\":[0-9]+" | head -n 1 | cut -d : -f 2; }
 said=
 say() {
     [ "$*" = "$said" ] || echo "$*"
@@ -24,8 +26,8 @@ say() {
 # NAME/UID, so that a request cannot hit a pod's successor.
 look() {
     reply=$(api "apis/apps/v1/namespaces/$NAMESPACE/statefulsets/$name")
-    revision=$(field updateRevision) first=$(field start) replicas=$(field replicas) available=$(field availableReplicas)
-    if [ -z "$revision" ] || [ "$(field generation)" != "$(field observedGeneration)" ]; then
+    revision=$(field updateRevision) first=$(number start) replicas=$(number replicas) available=$(number availableReplicas)
+    if [ -z "$revision" ] || [ "$(number generation)" != "$(number observedGeneration)" ]; then
         say "waiting for the StatefulSet $(field message)"
         return 1
     fi
@@ -79,7 +81,7 @@ evict_a_spare() {
     say "${reasons#; }"
 }
 
-# The update may be the repair of a cell without a majority, whose budget allows no eviction. This is not repeated: a pod that fails
+# The update may be the repair of a cell without a majority, so its broken pods go at once. This is not repeated: a pod that fails
 # later may be waiting for one that the update has broken.
 replace_broken() {
     until look; do sleep 1; done
