@@ -48,7 +48,7 @@ class MacDnsWarningTest {
         if (Boolean.getBoolean("setsLevel")) {
             logger.setLevel(Level.WARNING);
         }
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             // The JDK has chosen its own sockets by now, and lacks those of another system.
             System.setProperty("os.name", "Mac OS X");
             LockServiceClient.connect("http://127.0.0.1:" + silent.getLocalPort())
