@@ -1,6 +1,5 @@
 package io.lockservice.paxos;
 
-import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
 import io.lockservice.log.Configuration;
@@ -79,12 +78,12 @@ final class Candidate {
         return proposer.isPrepared() && !proposer.isWaitingFor(self);
     }
 
-    /** Repeats requests for missing promises. Returns false if the campaign failed: no promise arrived for a whole lease. */
-    boolean tick(long nowNanos) {
+    /** Repeats requests for missing promises. Returns false if the campaign failed: no promise arrived for {@code patienceNanos}. */
+    boolean tick(long patienceNanos, long nowNanos) {
         if (proposer.isWaitingFor(self)) {
             // A new number would have to wait for the disk too.
             waitForDisk(nowNanos);
-        } else if (nowNanos - promisedNanos >= settings.get(PAXOS_LEASE_MS) * 1_000_000 && !isPromiseOnItsWay()) {
+        } else if (nowNanos - promisedNanos >= patienceNanos && !isPromiseOnItsWay()) {
             return false;
         } else if (nowNanos - prepareNanos >= settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000) {
             sendPrepares(nowNanos);

@@ -514,9 +514,10 @@ final class Leader {
     }
 
     private long nanosUntilCutOff(long nowNanos) {
-        return settings.get(PAXOS_LEASE_MS) * 2_000_000
-                + 1
-                - silenceOfMajority().countedNanos(nowNanos);
+        // The silence counts from the request for promises, which slow disks may have held up for longer than this
+        // limit.
+        long silentNanos = Math.min(silenceOfMajority().countedNanos(nowNanos), nowNanos - electedAtNanos);
+        return settings.get(PAXOS_LEASE_MS) * 2_000_000 + 1 - silentNanos;
     }
 
     /** The time since a majority has confirmed this leader. */

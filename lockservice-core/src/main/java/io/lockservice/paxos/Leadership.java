@@ -183,7 +183,8 @@ public final class Leadership {
                 leader.tick(nowNanos);
             }
         } else if (candidacy != null) {
-            if (!candidacy.tick(nowNanos)) {
+            if (!candidacy.tick(election.patienceNanos(), nowNanos)) {
+                election.timedOut();
                 giveUp(nowNanos);
             }
         } else if (election.isDue(nowNanos)) {
@@ -268,6 +269,7 @@ public final class Leadership {
         Proposer proposer = candidate.proposer();
         candidacy = null;
         known.elected(proposer.number());
+        election.settled();
         leader = new Leader(
                 membership,
                 self,
@@ -332,6 +334,7 @@ public final class Leadership {
             giveUp(nowNanos);
         }
         known.heard(number, nowNanos);
+        election.settled();
         election.awaitLease(acceptor.leaseRemainingNanos(nowNanos), nowNanos);
         learner.chosenUpTo(from, number, chosenSlot, nowNanos);
     }

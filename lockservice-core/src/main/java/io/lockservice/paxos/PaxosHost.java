@@ -36,7 +36,7 @@ public interface PaxosHost {
     /** Total size of the records that were persisted and are not on disk yet. */
     long unsyncedBytes();
 
-    /** Whether one of these records has waited for {@code paxos.leaseMs}. A candidate waits no longer for a promise. */
+    /** Whether one of these records has waited for {@code paxos.leaseMs}. */
     default boolean isDiskStalled() {
         return false;
     }

@@ -19,6 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How many syncs an operation waits for, if the disks are slow. */
@@ -98,6 +99,24 @@ class SlowSyncsTest {
         acquire("c");
         cell.run(20 + ONE_SYNC_MS);
         assertEquals(slot + 1, cell.leader().running().status().appliedSlot());
+    }
+
+    /** A promise then takes longer than a lease. */
+    @ParameterizedTest(name = "with syncs of {0} ms on {1} of the other two")
+    @CsvSource({"500, 2", "1000, 2", "1500, 1", "1500, 2", "2900, 1", "2900, 2", "5000, 1", "5000, 2"})
+    void aLostLeaderGetsASuccessorIfSyncsTakeSeconds(long syncMs, int slowDisks) {
+        ScriptedReplica former = cell.leader();
+        cell.replicas().stream()
+                .filter(replica -> replica != former)
+                .limit(slowDisks)
+                .forEach(replica -> replica.disk().slow(syncMs));
+        former.kill();
+        long killedMs = cell.nowMs();
+        ScriptedReplica successor = cell.leader();
+        long tookMs = cell.nowMs() - killedMs;
+        assertTrue(tookMs <= 12 * syncMs, "the election took " + tookMs + " ms");
+        successor.write("file", "content");
+        assertEquals(successor, cell.leader());
     }
 
     private void assertOneSyncSince(long sinceMs, String what) {
