@@ -155,7 +155,7 @@ public final class LockRequest extends PendingLock {
     private void onWaitTimeout() {
         if (state == State.QUEUED_LOCALLY) {
             fail(new LockHeldException(
-                    "this program held " + name + " in the same session until the wait was over"
+                    "this program held or awaited " + name + " in the same session until the wait was over"
                             + retries.becauseOfIdentity(),
                     List.of(),
                     0));
