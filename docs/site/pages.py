@@ -17,7 +17,7 @@ INDEX = Path("docs/README.md")
 # Matches code too, so that brackets in code are not taken for a link.
 LINK = re.compile(r'```.*?```|`[^`\n]*`|(?P<start>\]\(|src=")(?P<path>[^)"#:]+)(?=[)"#])', re.DOTALL)
 # A section of the menu is a heading of the index with a numbered list, or a row of its tables.
-SECTION = re.compile(r"(?m)^(?:##|\|) (.*?)(?:\n\n(?=1\. )| \| (?=\[))(.*(?:\n\d\. .*)*)")
+SECTION = re.compile(r"(?m)^(?:##|\|) (.*?)(?:\n\n(?=1\. )| \| (?=\[))(.*(?:\n(?:\d\.|  ) .*)*)")
 # Readers of these pages want the source of a class instead of its Javadoc.
 FOR_CONTRIBUTORS = ("docs/changing/", "docs/adr/")
 
@@ -103,9 +103,12 @@ class Site:
         first_pages = [Path("README.md"), INDEX]
         unlisted = sorted(set(self.titles).difference(first_pages, *sections.values()))
         lines = [self.menu_link(page) for page in first_pages]
+        listed: set[Path] = set()
         for name, pages in sections.items():
             lines.append(f"\n# {name[0].upper()}{name[1:]}\n")
-            for page in pages:
+            # mdBook refuses a menu that has a page twice.
+            for page in [each for each in pages if each not in listed]:
+                listed.add(page)
                 lines.append(f"- {self.menu_link(page)}")
                 if page.name == "README.md":
                     for child in [each for each in unlisted if each.suffix == ".md" and page.parent in each.parents]:
