@@ -1,6 +1,7 @@
 package io.lockservice.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ClientCall;
@@ -115,8 +116,10 @@ class SlowSyncsTest {
         ScriptedReplica successor = cell.leader();
         long tookMs = cell.nowMs() - killedMs;
         assertTrue(tookMs <= 12 * syncMs, "the election took " + tookMs + " ms");
-        successor.write("file", "content");
-        assertEquals(successor, cell.leader());
+        ClientCall write = ClientCall.of(ScriptedReplica.writing("file", new byte[1]));
+        long callId = successor.ask(write, 3 * syncMs, Input.Called.LINEARIZABLE);
+        cell.runUntil(() -> successor.answer(callId) != null);
+        assertInstanceOf(Reply.Written.class, successor.answer(callId));
     }
 
     private void assertOneSyncSince(long sinceMs, String what) {
