@@ -43,12 +43,15 @@ final class JavaDriver {
     private volatile @Nullable Registration registration;
 
     private JavaDriver(long leaseMs, long timeoutMs) {
-        cell = LockService.builder()
+        LockService.Builder builder = LockService.builder()
                 .lease(Duration.ofMillis(leaseMs))
                 .timeout(Duration.ofMillis(timeoutMs))
-                .discoverReplicas("1".equals(System.getenv("DRIVER_DISCOVERS")))
-                .startInBackground("1".equals(System.getenv("DRIVER_BACKGROUND")))
-                .connect();
+                .discoverReplicas("1".equals(System.getenv("DRIVER_DISCOVERS")));
+        // Some tests run this driver with a released client, which lacks the method.
+        if ("1".equals(System.getenv("DRIVER_BACKGROUND"))) {
+            builder.startInBackground(true);
+        }
+        cell = builder.connect();
     }
 
     public static void main(String[] arguments) throws IOException {
