@@ -448,7 +448,7 @@ final class ReadProcessor {
         }
     }
 
-    /** Sets a watch again, or fires it if its node has changed since the revision {@code seen}. */
+    /** Sets a watch again, or fires it if its node has changed since the revision {@code seen}. Only a client that may read the node is told. */
     private void restore(String path, int kind, boolean existed, long seen) {
         Reply.Node node = find(path, false);
         int type = 0;
@@ -465,7 +465,7 @@ final class ReadProcessor {
         }
         if (type == 0) {
             watcher.add(path, kind);
-        } else {
+        } else if (node == null || client.logins().may(ZnodeAcl.Permission.READ, node.stat())) {
             client.send(Notifier.notification(type, path, -1));
         }
     }

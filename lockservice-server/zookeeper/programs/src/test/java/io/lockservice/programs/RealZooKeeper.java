@@ -33,6 +33,7 @@ final class RealZooKeeper implements Ensemble {
         List<String> options = new ArrayList<>(Processes.JVM_OPTIONS);
         if (security == Security.SASL) {
             config += "authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\n";
+            options.add("-Dzookeeper.fips-mode=false");
             options.add("-Djava.security.auth.login.config=" + credentials.serverJaas());
             options.add("-Dzookeeper.superUser=admin");
         } else if (security == Security.TLS) {

@@ -318,6 +318,24 @@ class LoginsTest {
     }
 
     @Test
+    void onlyWhoMayReadAZnodeHearsOfChangesThatItMissed() throws Exception {
+        List<String> heard = servers.same(server -> {
+            try (Wire wire = Wire.open(server.plain(), TIMEOUT_MS)) {
+                wire.create("/missed", "", CreateMode.PERSISTENT);
+                wire.create("/missed/open", "", CreateMode.PERSISTENT);
+                wire.call(OpCode.create, new CreateRequest("/missed/far", null, acl(Perms.ALL, "ip", "10.0.0.0/8"), 0));
+                List<String> paths = List.of("/missed/far", "/missed/open");
+                wire.call(OpCode.setWatches, new SetWatches(0, paths, paths, paths));
+                wire.stat("/missed", false);
+                return wire.takeNotifications();
+            }
+        });
+        assertEquals(
+                List.of("NodeDataChanged /missed/open", "NodeCreated /missed/open", "NodeChildrenChanged /missed/open"),
+                heard);
+    }
+
+    @Test
     void onlyWhoMayReadAZnodeHearsOfItsDeletion() throws Exception {
         assertEquals(List.of("NodeDeleted /gone/open"), servers.same(server -> {
             try (Wire wire = Wire.open(server.plain(), TIMEOUT_MS)) {

@@ -86,6 +86,8 @@ final class SecuredServers implements AutoCloseable {
                         "ssl.clientAuth=want",
                         "ssl.hostnameVerification=false"));
         List<String> all = new ArrayList<>(List.of(options));
+        // ZooKeeper's default forbids DIGEST-MD5.
+        all.add("-Dzookeeper.fips-mode=false");
         all.add("-Djava.security.auth.login.config=" + jaasFile);
         List<String> command = Programs.java(ZooKeeperServerMain.class, System.getProperty("java.class.path"), all);
         command.add(settings.toString());

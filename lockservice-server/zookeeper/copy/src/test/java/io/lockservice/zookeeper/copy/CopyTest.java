@@ -101,6 +101,7 @@ class CopyTest {
                                 "ssl.keyStore.location=" + files.resolve("replica-1-both.pem"),
                                 "ssl.trustStore.location=" + certificates.authority()),
                         "-Djute.maxbuffer=4000000",
+                        "-Dzookeeper.fips-mode=false",
                         "-Djava.security.auth.login.config=" + jaas))
                 .address();
         oldest = closedLater(ZooKeeperProcess.oldest(files.resolve("oldest"))).address();
