@@ -47,6 +47,7 @@ final class ManualLinksTest {
             docs/running/troubleshooting.md#a-certificate-expires
             docs/running/troubleshooting.md#a-clock-is-wrong
             docs/running/troubleshooting.md#a-lock-is-stuck
+            docs/running/troubleshooting.md#a-replica-is-in-no-cell
             docs/running/troubleshooting.md#a-replica-or-the-leader-dies
             docs/running/troubleshooting.md#clients-stampede
             docs/running/troubleshooting.md#disk-full
@@ -56,11 +57,13 @@ final class ManualLinksTest {
             docs/running/troubleshooting.md#no-replica-may-fail
             docs/running/troubleshooting.md#the-clock-jumps
             docs/running/troubleshooting.md#the-disk-slows-down
+            docs/running/troubleshooting.md#the-leader-changes-often
             docs/running/troubleshooting.md#the-majority-is-lost
             docs/running/troubleshooting.md#the-network-splits
             docs/running/two-sites.md
             docs/using/health.md#see-what-is-wrong
             docs/using/health.md#when-checks-cannot-run
+            docs/using/http-locks.md#wait-for-minutes
             docs/using/http.md
             docs/using/zookeeper-move.md
             docs/using/zookeeper.md

@@ -114,7 +114,7 @@ public final class Simulation {
     private static final List<Long> OBSERVER_MILLIONS = List.of(12L, 13L, 12L, 22L, 12L, 12L, 12L);
 
     /** The released versions. */
-    static final List<Integer> RELEASES = List.of(1, 6, 7, 8, 9, 10);
+    static final List<Integer> RELEASES = List.of(1, 6, 7, 8, 9, 10, 11);
 
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
     private static final long COPIES_DROPPED_WITHIN_MS = 5_000;
