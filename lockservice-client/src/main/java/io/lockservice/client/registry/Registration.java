@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>If the session expires, the client creates the entry again.
  *   <li>If the entry is deleted, the client notices within 10 s and creates it again.
- *   <li>If a program with the same client name takes the entry over, the client notices within 10 s. It registers again only when the other
+ *   <li>If a program with the same client name takes the entry over, the client notices within 10 s, or before its next change. It registers again only when the other
  *       program's entry is gone.
  *   <li>If a program with a different client name owns the entry, or the instance is invalid, the client retries with pauses of up to 5 s.
  * </ul>
@@ -75,7 +75,7 @@ public final class Registration {
          */
         IDLE,
         /**
-         * Another session has replaced the entry with its own, so the client sends nothing. This state is reached from {@link #IDLE}, and
+         * Another session has replaced the entry with its own, so the client sends nothing. This state is reached from {@link #IDLE} or {@link #SENDING}, and
          * changes to {@link #SENDING} when the other session's entry is gone.
          */
         TAKEN_OVER,
@@ -186,9 +186,10 @@ public final class Registration {
             if (!shouldStayRegistered()) {
                 return Future.failedFuture(cancelledException());
             }
-            if (wantedContent.equals(current == null ? contentUnsupportedByCell : current.content())
-                    && state == State.IDLE
-                    && attemptWithUnknownOutcome == null) {
+            if (isOutOfServiceAsWanted()
+                    || (wantedContent.equals(current == null ? contentUnsupportedByCell : current.content())
+                            && state == State.IDLE
+                            && attemptWithUnknownOutcome == null)) {
                 return Future.succeededFuture();
             }
             Promise<Void> promise = Promise.promise();
@@ -341,14 +342,7 @@ public final class Registration {
         } else if (current != null
                 && entryInCell != null
                 && !entryInCell.session().equals(current.session().id())) {
-            // Let the other session keep the entry. It most likely belongs to a second program with the same client
-            // name, and if both programs re-registered, they would overwrite each other forever.
-            state = State.TAKEN_OVER;
-            cancelRetryTimer();
-            markEntryLost(new InstanceTakenException(
-                    entry + " was taken over by session " + entryInCell.session()
-                            + " with the same client name; it is registered again when that session has ended",
-                    entryInCell.session()));
+            markTakenOver(entryInCell.session());
         } else if (current != null && entryInCell != null && differsFromStored(entryInCell, current.content())) {
             sendIfIdle();
         } else if (contentUnsupportedByCell != null) {
@@ -407,12 +401,57 @@ public final class Registration {
                 sendNextRequestUnlessGone();
             } else if (failure != null) {
                 onRequestFailed(failure);
+            } else if (storedEntry == null) {
+                sendContent(session);
             } else {
-                EntryContent next = contentToSend();
-                send(new RegisterAttempt(
-                        session, next, InstanceJson.register(service(), id(), next.instance(), next.health(), check)));
+                sendUnlessTakenOver(session);
             }
         });
+    }
+
+    /** A register request replaces the entry, so a process that is being replaced must not send one after its successor has registered. */
+    private void sendUnlessTakenOver(Session session) {
+        client.call(NodeApi.getStat(InstanceJson.file(service(), id())))
+                .future()
+                .onComplete((stat, failure) -> {
+                    String owner = stat == null ? null : stat.owner();
+                    if (state != State.SENDING) {
+                        sendNextRequestUnlessGone();
+                    } else if (failure != null && client.retries().goesOn(failure)) {
+                        onRequestFailed(failure);
+                    } else if (owner != null && !owner.equals(session.id())) {
+                        markTakenOver(owner);
+                    } else {
+                        sendContent(session);
+                    }
+                });
+    }
+
+    private void sendContent(Session session) {
+        EntryContent next = contentToSend();
+        send(new RegisterAttempt(
+                session, next, InstanceJson.register(service(), id(), next.instance(), next.health(), check)));
+    }
+
+    /**
+     * Lets the other session keep the entry. That session most likely belongs to a second program with the same client name, and if both
+     * programs re-registered, they would overwrite each other forever.
+     */
+    private void markTakenOver(String owner) {
+        state = State.TAKEN_OVER;
+        cancelRetryTimer();
+        markEntryLost(new InstanceTakenException(
+                entry + " was taken over by session " + owner
+                        + " with the same client name; it is registered again when that session has ended",
+                owner));
+        if (isOutOfServiceAsWanted()) {
+            completeWaitingCallers(Promise::tryComplete);
+        }
+    }
+
+    /** A program that was replaced gets no traffic, so its report of down or draining has taken effect. */
+    private boolean isOutOfServiceAsWanted() {
+        return state == State.TAKEN_OVER && !wantedContent.health().isUp();
     }
 
     /**

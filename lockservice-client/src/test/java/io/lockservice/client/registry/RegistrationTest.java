@@ -183,6 +183,21 @@ class RegistrationTest {
     }
 
     @Test
+    void theReportsOfAReplacedProgramLeaveItsSuccessorRegistered() {
+        Registration old = registered(registry, HERE);
+        other("web on host a").register("web", "1", THERE);
+        fixture.time.advanceMs(100);
+        fixture.now(old.report(Health.draining("stopping")));
+        fixture.now(old.report(Health.down("stopping")));
+        Future<Void> up = old.report(Health.UP);
+        fixture.time.advanceMs(100);
+        assertFalse(up.isComplete());
+        fixture.now(registry.shutdown());
+        assertEquals(List.of("10.0.0.2:80"), fixture.cell.addresses("web"));
+        assertEquals(2, puts());
+    }
+
+    @Test
     void theLatestUpdateWins() {
         Registration registration = registered(registry, HERE);
         fixture.network.all(ReplicaMode.DEAF);
