@@ -148,6 +148,7 @@ public final class LockServiceClient implements AutoCloseable {
      * @throws IllegalStateException if the class path has a Vert.x, Netty or Jackson that the client cannot use
      */
     public static LockServiceClient connect(ClientOptions options) {
+        PlainLog.prepareForExit();
         return timed(() -> Libraries.CLIENT.start(() -> create(options)));
     }
 

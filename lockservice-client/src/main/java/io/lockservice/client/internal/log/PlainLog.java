@@ -27,6 +27,13 @@ public final class PlainLog implements System.Logger {
         return new PlainLog(System.getLogger(type.getName()));
     }
 
+    /** Makes sure that lines that are logged in a shutdown hook reach the handlers that are configured now. */
+    public static void prepareForExit() {
+        if (IS_OF_JDK) {
+            ExitLog.rememberAll();
+        }
+    }
+
     @Override
     public String getName() {
         return log.getName();
