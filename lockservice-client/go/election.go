@@ -105,6 +105,8 @@ func (c *Client) serveTerm(
 		logEnd("the client is closed")
 	case ctx.Err() != nil:
 		logEnd("the candidacy has ended")
+	case !stillLed && !lock.session.hasEnded.Load():
+		logEnd("the leader has stepped down")
 	case err != nil:
 		logEnd("the work has failed")
 	default:

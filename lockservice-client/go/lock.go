@@ -2,6 +2,7 @@ package lockservice
 
 import (
 	"context"
+	"errors"
 	"time"
 )
 
@@ -15,7 +16,24 @@ type Lock struct {
 	Sequencer string
 
 	session *Session
+	// callback is the context that WithLock or Elect passed to the callback.
+	callback context.Context
+	isLeader bool
 }
+
+// A LockState is the result of [Lock.State].
+type LockState string
+
+const (
+	// StateHeld means that the program holds the lock.
+	StateHeld LockState = "held"
+	// StateStopping means that the program still holds the lock, but should finish its work and return.
+	StateStopping LockState = "stopping"
+	// StateLost means that another program may hold the lock.
+	StateLost LockState = "lost"
+	// StateReleased means that the lock was released before any loss.
+	StateReleased LockState = "released"
+)
 
 // A LockOption changes how a lock is held.
 type LockOption func(fields map[string]any)
@@ -100,6 +118,30 @@ func (l *Lock) Held() bool {
 	return l.Remaining() > 0
 }
 
+// State tells a graceful shutdown from a loss. Like Held, it sends no request.
+func (l *Lock) State() LockState {
+	isHeld := l.Held() && (l.callback == nil || l.callback.Err() == nil)
+	switch {
+	case l.loss() != "":
+		return StateLost
+	case l.session.hasEnded.Load():
+		return StateReleased
+	case isHeld:
+		return StateHeld
+	}
+	return StateStopping
+}
+
+// StepDown cancels the context of the leader's callback. When the callback has returned, the program hands over and
+// queues again. StepDown returns an error for a lock that is not from [Client.Elect].
+func (l *Lock) StepDown() error {
+	if !l.isLeader {
+		return errors.New("lockservice: StepDown is only for the lock of Elect; release the lock instead")
+	}
+	l.session.requestStop()
+	return nil
+}
+
 // Release releases the lock, also one that is lost. If it returns an error, the client tries on.
 func (l *Lock) Release(ctx context.Context) error {
 	return l.session.Close(ctx)
@@ -108,6 +150,7 @@ func (l *Lock) Release(ctx context.Context) error {
 func (l *Lock) run(ctx context.Context, work func(context.Context, *Lock) error) error {
 	working, cancel := either(context.WithValue(ctx, holdKey{}, l.session), l.Context())
 	defer cancel()
+	l.callback = working
 	return work(working, l)
 }
 

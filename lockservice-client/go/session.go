@@ -42,7 +42,7 @@ type Session struct {
 	enclosing []*Session
 	// kept ends with the keep-alives. ctx also ends with the client, which tells the work to stop.
 	kept, ctx          context.Context
-	end                context.CancelFunc
+	end, requestStop   context.CancelFunc
 	hasEnded           atomic.Bool
 	isQueued           atomic.Bool
 	queued             chan struct{}
@@ -134,7 +134,7 @@ func (c *Client) openInCell(admitted context.Context, name string, limit time.Ti
 		stopKeeping()
 		tell()
 	}
-	s.admitted = admitted
+	s.admitted, s.requestStop = admitted, tell
 	s.step, s.endStep = context.WithCancel(context.WithValue(kept, stepKey{}, c))
 	s.logLoss = func(why string) { c.cell.options.Logf("lockservice: session %s is lost: %s", s.ID, why) }
 	s.trust(sent, lease.Milliseconds())

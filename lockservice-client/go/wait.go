@@ -96,7 +96,7 @@ func (w *wait) ask(ctx context.Context) (_ *Lock, err error) {
 		}
 		w.refusal = nil
 		if s.isQueued.Store(w.isTaken); !w.isTaken {
-			lock := &Lock{session: s}
+			lock := &Lock{session: s, isLeader: w.how == campaigns}
 			if err := response.JSON(lock); err != nil {
 				return nil, err
 			}

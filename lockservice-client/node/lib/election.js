@@ -4,7 +4,7 @@
 const { BRIEF_MS } = require('./cell.js');
 const { pause, stopwatch } = require('./clock.js');
 const { acquire } = require('./wait.js');
-const { Work } = require('./work.js');
+const { STEPPED_DOWN, Work } = require('./work.js');
 
 /** @import { ElectionOptions, Lock } from './index.d.ts' */
 /** @import { Session } from './session.js' */
@@ -65,7 +65,7 @@ class Candidacy {
         const [result] = await Promise.allSettled([Promise.resolve(lock).then(this.#lead)]);
         if (elapsed() >= STEADY_MS) this.#nextPauseMs = FIRST_PAUSE_MS;
         const stillLeads = await this.#isConfirmed(lock, session);
-        logEnd(session.loss || this.#whyEnded(result));
+        logEnd(session.loss || this.#whyEnded(result, session));
         if (result.status === 'fulfilled') return stillLeads ? undefined : 0;
         const error = result.reason;
         const pauseMs = stillLeads ? this.#pauseAfter(error) : 0;
@@ -86,10 +86,11 @@ class Candidacy {
         return isHeld();
     }
 
-    /** @param {PromiseSettledResult<unknown>} result */
-    #whyEnded({ status }) {
+    /** @param {PromiseSettledResult<unknown>} result @param {Session} session */
+    #whyEnded({ status }, session) {
         if (this.#sessions.closing.aborted) return 'the client is closed';
         if (this.#options.signal?.aborted) return 'the candidacy has ended';
+        if (session.signal.aborted && !session.ended.aborted) return STEPPED_DOWN;
         return status === 'fulfilled' ? 'the work has returned' : 'the work has failed';
     }
 

@@ -100,8 +100,12 @@ export interface Lock {
     readonly stepSignal: AbortSignal;
     /** Asks this machine's clock, so after a pause it knows sooner than the signal. Once it is false, it stays so. */
     isHeld(): boolean;
+    /** Tells a graceful shutdown from a loss. While the state is `stopping`, the lock is still safe to use. */
+    state(): 'held' | 'stopping' | 'lost' | 'released';
     /** For how long the lock is certainly held without another reply of the cell. */
     remainingMs(): number;
+    /** Only in `elect`: aborts `signal`. When the callback has returned, the program hands over and queues again. */
+    stepDown(): void;
     /** Never rejects. If the cell does not answer, the client tries on. */
     release(): Promise<void>;
 }

@@ -201,18 +201,19 @@ class Session {
 
     /** Stops the keep-alives, and tells the program. @param {string} why */
     #end(why) {
-        this.#ended.abort(this.#errorOf(why));
-        this.tell(why);
+        const error = this.#errorOf(`${this.loss ? 'is lost' : 'has ended'}: ${why}`);
+        this.#ended.abort(error);
+        this.#told.abort(error);
     }
 
     /** Tells the program to stop. The session lives on. @param {string} why */
     tell(why) {
-        this.#told.abort(this.#errorOf(why));
+        this.#told.abort(this.#errorOf(`is not lost, but its work must stop: ${why}`));
     }
 
-    /** @param {string} why */
-    #errorOf(why) {
-        return new LockServiceError('session-expired', `session ${this.id} is lost: ${why}`);
+    /** @param {string} what */
+    #errorOf(what) {
+        return new LockServiceError('session-expired', `session ${this.id} ${what}`);
     }
 
     /** Resolves after the first attempts. Only those can keep the program running. */

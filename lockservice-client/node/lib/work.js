@@ -9,6 +9,8 @@ const { LockServiceError } = require('./errors.js');
 /** @import { Lock } from './index.d.ts' */
 /** @typedef {{name: string, session: import('./session.js').Session, grant: {name: string, token: number, sequencer: string}}} Acquired */
 
+const STEPPED_DOWN = 'the leader has stepped down';
+
 /** The work around the running code, also across `await`. @type {AsyncLocalStorage<Work[]>} */
 const around = new AsyncLocalStorage();
 
@@ -20,7 +22,7 @@ const enclosingWork = (sessions) => (around.getStore() ?? []).filter((each) => s
  * @param {() => void} [told] is called when the program hears that it is not held
  * @returns {Lock}
  */
-function lockOf({ session, grant: { token, sequencer } }, { signal, stepSignal }, told) {
+function lockOf({ name, session, grant: { token, sequencer } }, { signal, stepSignal }, told, isLeader = false) {
     const remainingMs = () => {
         const leftMs = session.remainingMs();
         if (leftMs > 0 && !signal.aborted) return leftMs;
@@ -28,7 +30,26 @@ function lockOf({ session, grant: { token, sequencer } }, { signal, stepSignal }
         return 0;
     };
     const isHeld = () => remainingMs() > 0;
-    return { token, sequencer, signal, stepSignal, isHeld, remainingMs, release: () => session.close() };
+    const state = () => {
+        if (isHeld()) return 'held';
+        if (session.loss) return 'lost';
+        return session.ended.aborted ? 'released' : 'stopping';
+    };
+    const stepDown = () => {
+        if (!isLeader) throw new TypeError(`${name} is not the lock of an election; release the lock instead`);
+        session.tell(STEPPED_DOWN);
+    };
+    return {
+        token,
+        sequencer,
+        signal,
+        stepSignal,
+        isHeld,
+        state,
+        remainingMs,
+        stepDown,
+        release: () => session.close(),
+    };
 }
 
 /** @param {AbortSignal} signal @param {() => unknown} listener */
@@ -73,7 +94,7 @@ class Work {
         session.work = this;
         const { signal: ended, unlink } = anyOf(session.signal, given);
         const signals = { signal: this.#watched(ended), stepSignal: this.#watched(this.#stepSignal(ended)) };
-        const lock = lockOf(this.acquired, signals, () => this.notice());
+        const lock = lockOf(this.acquired, signals, () => this.notice(), this.#isLeader);
         // Work may wait only for the signal of its lock, and Node would take that for the end.
         (async () => {
             const ends = [session.ended, this.#sessions.cell.refusing];
@@ -127,4 +148,4 @@ class Work {
     }
 }
 
-module.exports = { Work, enclosingWork, lockOf };
+module.exports = { STEPPED_DOWN, Work, enclosingWork, lockOf };

@@ -43,7 +43,7 @@ const ownError = (cause) => Object.assign(new Error('a bad record', { cause }), 
  * The work under one hold. Part.java has its orders.
  * @param {string} name @param {string} part @param {import('../lib/index.js').Lock} lock
  */
-async function obey(name, part, { token, sequencer, signal }) {
+async function obey(name, part, { token, sequencer, signal, state, stepDown }) {
     console.log(`${part} begins ${token}`);
     const file = `${part}.${token}`;
     for (let isTold = false; ; await sleep(50)) {
@@ -55,7 +55,9 @@ async function obey(name, part, { token, sequencer, signal }) {
         const [write, end] = readFileSync(file, 'utf8').split(' ');
         rmSync(file);
         try {
-            if (write !== '-') {
+            if (write === 'state') {
+                console.log(`${part} wrote ${token} ${state()}`);
+            } else if (write !== '-') {
                 const content = 'x'.repeat(write === 'flood' ? 2000 : 1);
                 const version = await client.write(`${name}-data`, content, write === 'unfenced' ? {} : { sequencer });
                 console.log(`${part} wrote ${token} ${version}`);
@@ -65,6 +67,7 @@ async function obey(name, part, { token, sequencer, signal }) {
             if (end === 'throw') throw error;
             if (end === 'wrap') throw ownError(error);
         }
+        if (end === 'resign') stepDown();
         if (end === 'fail') throw ownError();
         if (end === 'return') return;
     }

@@ -129,7 +129,7 @@ class Client:
         error of the client, or any error with `retry_on_error`, the program hands over, pauses and queues again.
 
         If `lead` is an `async def`, await the result. Cancelling that task ends the candidacy too. Work that looks at
-        its lock is then told as at a loss, and is cancelled only after half the timeout.
+        its lock is then asked to stop. It is cancelled after half the timeout, unless it has seen that request.
         """
         candidacy = Candidacy(self._sessions, name, _lock_fields(False, note, lock_delay), retry_on_error)
         if inspect.iscoroutinefunction(lead):

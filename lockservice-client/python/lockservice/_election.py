@@ -51,19 +51,23 @@ class _Term:
     async def stop(self, work: asyncio.Future[None]) -> bool:
         """Ends the work, and returns whether it had to be cancelled.
 
-        Work that looks at its lock first gets half the timeout to finish its step. A loss ends that time at once, and
-        so does a further cancellation.
+        A callback that checks its lock gets a grace period of half the timeout, and the whole timeout once it has seen
+        the stop. A loss ends that time immediately, and so does a further cancellation.
         """
         import asyncio
 
         session, stopped = self._session, Stopwatch()
-        grace = session._cell.timeout / 2 if session._is_looked_at else 0
-        if grace:
-            session._is_dismissed = True
-            session._notify()
-        with suppress(asyncio.CancelledError):
-            while not work.done() and (left := min(session._left(), grace - stopped.elapsed())) > 0:
-                await asyncio.wait([work], timeout=min(left, _LOSS_LOOK_SECONDS))
+
+        def time_left() -> float:
+            allowed = session._cell.timeout / (1 if session._is_seen_by_holder else 2)
+            return min(session._left(), allowed - stopped.elapsed())
+
+        has_grace = session._is_looked_at
+        session._request_stop()
+        if has_grace:
+            with suppress(asyncio.CancelledError):
+                while not work.done() and (left := time_left()) > 0:
+                    await asyncio.wait([work], timeout=min(left, _LOSS_LOOK_SECONDS))
         is_cancelled = work.cancel()
         # This passes further cancellations on, and still waits for the work.
         with suppress(asyncio.CancelledError):
@@ -78,6 +82,9 @@ class _Term:
                 if not self._session._cell.request("POST", "/v1/sequencers/check", body, None, timing).json()["valid"]:
                     self._session._end("the lock was taken away")
         return self.held.is_held()
+
+    def has_stepped_down(self) -> bool:
+        return self._session._is_dismissed
 
     def log_end(self, why: str) -> None:
         if self._logged.acquire(blocking=False):
@@ -156,6 +163,8 @@ class Candidacy:
         failure = term.failure
         if self._sessions.is_closing():
             term.log_end("the client is closed")
+        elif term.has_stepped_down():
+            term.log_end("the leader has stepped down")
         else:
             term.log_end("the work has returned" if failure is None else "the work has failed")
         if term.started.elapsed() >= _STEADY_SECONDS:

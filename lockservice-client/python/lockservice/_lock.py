@@ -8,7 +8,7 @@ import math
 import sys
 import threading
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any, Literal, TypeVar
 
 from ._call import Timing
 from ._cell import BRIEF_SECONDS, path_of
@@ -180,6 +180,20 @@ class Lock:
     def is_held(self) -> bool:
         """Asks only this machine's clock. Once it is False after the grant, it stays so."""
         return self.remaining() > 0
+
+    def state(self) -> Literal["held", "stopping", "lost", "released"]:
+        """Tells a graceful shutdown from a loss. While the state is "stopping", the lock is still safe to use."""
+        if self.is_held():
+            return "held"
+        if self._session and self._is_granted and self._session._left() > 0:
+            return "stopping"
+        return "lost" if self._session and self._is_granted and self._session._loss else "released"
+
+    def step_down(self) -> None:
+        """Requests a stop, from any thread. When the callback has returned, the program hands over and queues again."""
+        if not self._is_candidate or not self._session:
+            raise RuntimeError(f"{self.name} is not the lock of an election; release the lock instead")
+        self._session._request_stop()
 
     def wait_lost(self, timeout: float | None = None) -> bool:
         """Waits until the lock may be lost, or is released. Returns False if the timeout came first."""

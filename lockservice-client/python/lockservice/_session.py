@@ -215,6 +215,8 @@ class Session:
         # Why it has ended, unless the program has closed it, and whether the program has seen the end.
         self._loss: str | None = None
         self._is_told = False
+        # Whether the block or callback itself has seen the end, in its own thread or tasks.
+        self._is_seen_by_holder = False
         self._log_loss: Callable[[str], None] = partial(log.warning, "session %s is lost: %s", self.id)
         self._is_queued = False
         self._was_granted = False
@@ -244,12 +246,20 @@ class Session:
     def _must_stop(self) -> bool:
         return self._is_dismissed or self._client.is_closing()
 
+    def _request_stop(self) -> None:
+        self._is_dismissed = True
+        self._notify()
+
+    def _report(self, has_ended: bool) -> bool:
+        self._is_told |= has_ended
+        self._is_seen_by_holder |= has_ended and self in _enclosing.get()
+        return has_ended
+
     def remaining(self) -> float:
         """For how many seconds the session certainly lives without another reply of the cell. 0 once it is lost."""
         self._is_looked_at = True
         left = 0 if self._must_stop() else self._left()
-        self._is_told |= left == 0
-        return left
+        return 0 if self._report(left == 0) else left
 
     def _left(self) -> float:
         sent, seconds = self._trusted
@@ -264,9 +274,7 @@ class Session:
         """Waits until the session is lost or closed. Returns False if the timeout came first."""
         self._is_looked_at = True
         self._wait(self._must_stop, timeout)
-        has_ended = self._is_over or self._must_stop()
-        self._is_told |= has_ended
-        return has_ended
+        return self._report(self._is_over or self._must_stop())
 
     def _wait(self, is_done: Callable[[], bool], timeout: float | None) -> None:
         started = Stopwatch()

@@ -71,7 +71,9 @@ class Work:
         write, end = file.read_text().split()
         file.unlink()
         try:
-            if write != "-":
+            if write == "state":
+                say(f"{self.part} wrote {self.held.token} {self.held.state()}")
+            elif write != "-":
                 content = "x" * (2000 if write == "flood" else 1)
                 sequencer = None if write == "unfenced" else self.held.sequencer
                 version = client.write(f"{self.held.name}-data", content, sequencer=sequencer)
@@ -82,6 +84,8 @@ class Work:
                 raise
             if end == "wrap":
                 raise OwnError("a bad record") from error
+        if end == "resign":
+            self.held.step_down()
         if end == "fail":
             raise OwnError("a bad record")
         return end != "return"

@@ -292,6 +292,22 @@ class PythonTest(CellTest):
         with lockservice.Client(lease=600, timeout=3600) as client:
             self.assertFalse(self.cancel_leader(client, lose))
 
+    def test_a_leader_that_has_seen_the_stop_is_not_cancelled_after_the_grace_period(self) -> None:
+        async def save(held: lockservice.Lock) -> None:
+            await asyncio.ensure_future(held.lost())
+            self.assertEqual("stopping", held.state())
+            # A last write that outlasts the grace period of 3 s.
+            await asyncio.sleep(3.2)
+
+        with lockservice.Client(lease=600, timeout=6) as client:
+            self.assertTrue(self.cancel_leader(client, save))
+
+    def test_only_a_leader_can_step_down(self) -> None:
+        with self.client.lock(self.name) as held:
+            self.assertRaises(RuntimeError, held.step_down)
+            self.assertEqual("held", held.state())
+        self.assertEqual("released", held.state())
+
     def test_a_leader_that_never_looks_at_its_lock_is_cancelled_at_once(self) -> None:
         async def run() -> None:
             async def lead(_: lockservice.Lock) -> None:

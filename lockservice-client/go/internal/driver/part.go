@@ -61,7 +61,9 @@ func (p part) work(ctx context.Context, lock *lockservice.Lock) error {
 		}
 		os.Remove(file)
 		write, end, _ := strings.Cut(string(order), " ")
-		if write != "-" {
+		if write == "state" {
+			fmt.Println(p.id, "wrote", lock.Token, lock.State())
+		} else if write != "-" {
 			err = p.write(write, lock)
 		}
 		switch {
@@ -69,6 +71,10 @@ func (p part) work(ctx context.Context, lock *lockservice.Lock) error {
 			return err
 		case end == "wrap" && err != nil:
 			return ownError{err}
+		case end == "resign":
+			if err := lock.StepDown(); err != nil {
+				return err
+			}
 		case end == "fail":
 			return ownError{}
 		case end == "return":
