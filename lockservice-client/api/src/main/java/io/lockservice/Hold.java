@@ -12,8 +12,9 @@ import java.time.Duration;
  *   <li>An operator releases the lock. Another program may get the lock before this client finds out.
  * </ul>
  *
- * <p>A <em>stop</em> looks like a loss to {@link #isHeld}, {@link #remaining}, {@link #waitLost} and {@link #onLost}, but the lock stays safe
- * while the work ends. The client asks for a stop when it closes, and when a candidacy ends.
+ * <p>The client requests a <em>stop</em> when it shuts down, when a candidacy ends, when a leader steps down, and when a shard moves. The
+ * application keeps the lock while it finishes its work. {@link #isHeld}, {@link #remaining}, {@link #waitLost} and {@link #onLost} report a
+ * stop in the same way as a loss, so that one check handles both. {@link #state} tells a stop from a loss.
  *
  * <p>Close the hold even if the lock was lost. Otherwise the next holder may have to wait up to a second longer, plus any lock-delay.
  *
@@ -44,6 +45,25 @@ public interface Hold extends AutoCloseable {
      */
     boolean isHeld();
 
+    /**
+     * Returns the state of this hold, for example to skip an unfenced last write after a loss. Like {@link #isHeld}, this method sends no
+     * request. The default implementation cannot tell a stop from a loss, and reports both as {@link HoldState#LOST}.
+     */
+    default HoldState state() {
+        return isHeld() ? HoldState.HELD : HoldState.LOST;
+    }
+
+    /**
+     * Gives up the leadership, but keeps the program a candidate. This method requests a stop and returns immediately. When the callback has
+     * returned, the client releases the lock and joins the end of the queue. If no other candidate is waiting, this program is elected
+     * again. Any thread may call this method. It does nothing unless the state is {@link HoldState#HELD}.
+     *
+     * @throws IllegalStateException if this is not the hold of a leader or a shard
+     */
+    default void stepDown() {
+        throw new IllegalStateException(name() + " is not the lock of an election or a shard; close the hold instead");
+    }
+
     /** Returns how long {@link #isHeld} stays true if the lease is not renewed again. */
     Duration remaining();
 
@@ -51,7 +71,7 @@ public interface Hold extends AutoCloseable {
      * Sleeps until the lock is lost or closed, or until the timeout elapses. Use it instead of {@code Thread.sleep} while you hold the
      * lock.
      *
-     * <p>Inside {@link LeaderWork#lead}, this method takes the interrupt of the loss or stop that it reports, and returns true instead of
+     * <p>Inside {@link LeaderWork#lead}, this method clears the interrupt of the loss or stop that it reports, and returns true instead of
      * throwing.
      *
      * @return true if the lock is lost or closed; false if the timeout elapsed first
@@ -72,7 +92,7 @@ public interface Hold extends AutoCloseable {
      * An unconfirmed release is retried in the background. A second call does nothing.
      *
      * @throws LockLostException if the lock was lost before this call, so that some of your work may have run without it. Also if the program
-     *     has seen a stop, because the work may have quit halfway
+     *     has seen a stop, because the work may be incomplete. The message and {@link #state} say which of the two happened
      */
     @Override
     void close();

@@ -11,8 +11,9 @@ public interface LeaderWork<E extends Exception> extends AnyLeaderWork {
      * Does the leader's work. The leadership ends when this method returns or throws, so do not return while other threads are still
      * working as the leader. If the leadership is lost, return promptly. The client closes {@code hold} afterwards.
      *
-     * <p>A loss interrupts this thread at once. So does a stop, unless the program has looked at {@code hold}: the work then has half its
-     * {@linkplain LockOption#stopTimeout stop time} to finish its step.
+     * <p>A loss interrupts this thread immediately. So does a stop, unless the application has checked {@code hold} before. In that case the
+     * callback gets a grace period of half the client's timeout, or half its {@link LockOption#stopTimeout}. Once a method of {@code hold}
+     * has reported the stop on this thread, the stop no longer interrupts the thread, and a pending interrupt is cleared.
      */
     @Override
     void lead(Hold hold) throws E, InterruptedException;

@@ -23,4 +23,10 @@ public @interface Leads {
      * slash is the lock's full name. Spring's placeholders are resolved.
      */
     String value();
+
+    /**
+     * The bean's {@link LockOption#stopTimeout}, such as {@code 60s}. Spring's placeholders are resolved. By default the grace period is half
+     * the client's timeout, and the context waits for {@code spring.lifecycle.timeout-per-shutdown-phase}.
+     */
+    String stopTimeout() default "";
 }

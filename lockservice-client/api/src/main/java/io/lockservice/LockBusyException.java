@@ -1,13 +1,37 @@
 package io.lockservice;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The lock was not free in time: somebody holds it, or its lock-delay has not ended. The code is {@code lock-held}. */
 public final class LockBusyException extends CellException {
     private static final long serialVersionUID = 1L;
 
-    /** Creates an exception with an explanation. */
+    private final String name;
+    private final LockHolder[] holders;
+
+    /** Creates an exception with an explanation, but without a name or holders. */
     public LockBusyException(String detail, @Nullable Throwable cause) {
+        this(detail, "", List.of(), cause);
+    }
+
+    /** Creates an exception with an explanation, the name of the lock and its known holders. */
+    public LockBusyException(String detail, String name, List<LockHolder> holders, @Nullable Throwable cause) {
         super("lock-held", detail, cause);
+        this.name = name;
+        this.holders = holders.toArray(LockHolder[]::new);
+    }
+
+    /**
+     * Returns the name of the busy lock, as it was requested. For {@link LockService#tryLockAll}, this is the lock that was not free. The
+     * name is empty if the failed call was not a request for a lock.
+     */
+    public String name() {
+        return name;
+    }
+
+    /** Returns the holders that the cell reported. The list is empty during a lock-delay, or if this client may not read the lock. */
+    public List<LockHolder> holders() {
+        return List.of(holders);
     }
 }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * A lock is no longer held. The error code is:
  *
  * <ul>
- *   <li>{@code lock-lost} if {@link Hold#close} threw this exception;
+ *   <li>{@code lock-lost} if {@link Hold#close} threw this exception. {@link Hold#state} tells a loss from a stop;
  *   <li>{@code sequencer-invalid} if the cell or a {@link Fence} refused a fenced write.
  * </ul>
  *

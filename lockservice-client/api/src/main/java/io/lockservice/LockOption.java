@@ -50,9 +50,11 @@ public interface LockOption {
     }
 
     /**
-     * Sets how long a leader keeps its lock after it was asked to stop, if its work has not ended. It always has the rest of the lease,
-     * which is the default for elections. Shards have 30 s. When the client closes, the leader has at least the client's
-     * timeout. A step gets half of this time before it is interrupted.
+     * Sets how long the client waits for a leader's or a shard's callback after it has requested a stop. The first half is the grace
+     * period, after which a callback that has not seen the stop is interrupted. The client always waits for at least its own timeout. If
+     * the callback has not returned by then, the lock is lost.
+     *
+     * <p>By default the grace period is half the client's timeout. The client then waits for its timeout, or 30 s for a shard.
      */
     static LockOption stopTimeout(Duration timeout) {
         return new Options.StopTimeout(timeout);

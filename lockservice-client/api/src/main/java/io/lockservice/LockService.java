@@ -105,8 +105,9 @@ public interface LockService extends AutoCloseable {
      *   <li>the client is {@linkplain #close closed}, in which case this call returns normally.
      * </ul>
      *
-     * <p>In the last two cases, the client interrupts the work, and the next candidate takes over as soon as the work has ended. If the
-     * work hangs, the next candidate has to wait for the rest of the lease, or for the {@link LockOption#stopTimeout}.
+     * <p>In the last two cases, the client {@linkplain LeaderWork#lead requests a stop}, and the next candidate takes over as soon as the
+     * work has ended. If the work hangs, the next candidate has to wait for the {@link LockOption#stopTimeout} and the rest of the lease.
+     * To hand over and remain a candidate, call {@link Hold#stepDown}.
      *
      * <p>A candidate keeps trying while the cell is unreachable, even if this client has never reached it.
      *
@@ -290,7 +291,7 @@ public interface LockService extends AutoCloseable {
      * <ul>
      *   <li>the thread that calls this method: no wait;
      *   <li>a thread that has since ended, or a caller of {@link #async()}: up to one second;
-     *   <li>any other thread: up to the client's {@linkplain Builder#timeout timeout}, or the longest {@link LockOption#stopTimeout}.
+     *   <li>any other thread: up to the client's {@linkplain Builder#timeout timeout}, or a leader's {@link LockOption#stopTimeout}.
      * </ul>
      *
      * <p>If a hold is not closed in time, a warning names it, and its lock stays until the lease expires.

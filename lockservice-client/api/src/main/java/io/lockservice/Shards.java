@@ -9,7 +9,7 @@ public interface Shards extends AutoCloseable {
     @FunctionalInterface
     interface Work {
         /**
-         * Works on a shard, which is a number from 0. If the shard must move, the hold is lost and the thread is interrupted. The next
+         * Works on a shard, which is a number from 0. If the shard must move, the client requests a stop as for {@link LeaderWork#lead}. The next
          * owner waits until this method has ended, up to the {@link LockOption#stopTimeout}. If it
          * returns earlier, the program keeps the shard.
          *

@@ -69,6 +69,7 @@ public final class Session {
     private State reportedState = State.SAFE;
     private @Nullable SessionExpiredException endReason;
     private Future<Void> closeResult = Future.succeededFuture();
+    private Future<Void> closeResultWithinLease = closeResult;
 
     /** Why the last keep-alive failed; null if it did not. */
     private @Nullable Throwable lastKeepAliveFailure;
@@ -318,15 +319,45 @@ public final class Session {
         return shutdownResult;
     }
 
+    /**
+     * Same as {@link #shutdown}, but fails once the lease has expired.
+     *
+     * @hidden
+     */
+    public Future<Void> shutdownWithinLease() {
+        return loop.call(() -> {
+            closeGracefully();
+            return closeResultWithinLease;
+        });
+    }
+
+    /**
+     * Completes with {@code release}, but fails when the current lease has expired, after at least a second. From then on the cell frees
+     * the locks by itself. All leases expire during the same outage, so the waits of a shutdown do not add up. Must be called on the loop.
+     *
+     * @hidden
+     */
+    public Future<Void> withinLease(Future<Void> release) {
+        return loop.within(Math.max(remainingMs(), CLOSE_NOTIFY_TIMEOUT_MS), release)
+                .compose(waited -> release.isComplete()
+                        ? release
+                        : Future.failedFuture(new NoLeaderException(
+                                "unreachable",
+                                "the cell did not confirm a release before the lease of session " + clientName
+                                        + " expired",
+                                null)));
+    }
+
     private Future<Void> closeGracefully() {
         if (endReason == null) {
             SessionExpiredException cause =
                     new SessionExpiredException(SessionExpiredException.CLOSED, "this program closed session " + id);
             Promise<Void> done = Promise.promise();
             closeResult = done.future();
+            closeResultWithinLease = withinLease(closeResult);
             isClosedByProgram = true;
             markEnded(cause);
-            client.trackClosingSession(closeResult);
+            client.trackClosingSession(closeResultWithinLease);
             Future<Void> ended = hasUnfinishedWork() ? warnOfUnfinishedWork() : sendCloseRequest();
             // Call the listeners only after the request to the cell, because a listener may hang or end the process.
             loop.within(CLOSE_NOTIFY_TIMEOUT_MS, ended).onComplete(ignored -> {

@@ -6,6 +6,7 @@ import io.lockservice.LeaderWork;
 import io.lockservice.Leads;
 import io.lockservice.LockService;
 import io.lockservice.WriteOption;
+import java.time.Duration;
 import org.springframework.stereotype.Component;
 
 @Component
@@ -22,9 +23,8 @@ public class Importer implements LeaderWork<RuntimeException> {
     public void lead(Hold hold) throws InterruptedException {
         long position = Long.parseLong(cell.read(POSITION).map(CellFile::text).orElse("0"));
         try {
-            while (hold.isHeld()) {
+            while (!hold.waitLost(Duration.ofMillis(500))) {
                 System.out.println("imports record " + position);
-                Thread.sleep(500); // Stands for a call that blocks.
                 position++;
             }
         } finally {

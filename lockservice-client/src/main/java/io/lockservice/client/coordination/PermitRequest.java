@@ -1,10 +1,7 @@
 package io.lockservice.client.coordination;
 
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
-import io.lockservice.client.LockHeldException;
 import io.lockservice.client.Loop;
-import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.internal.Retries;
 import io.lockservice.client.lock.DistributedLock;
@@ -12,6 +9,7 @@ import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.lock.LockRequest;
 import io.lockservice.client.lock.PendingLock;
+import io.lockservice.client.lock.WaitResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -118,18 +116,17 @@ public final class PermitRequest extends PendingLock {
             return Future.succeededFuture(hasEnded);
         }
         LockRequest slotRequest = requestLock(slot, options.toLockOptions().waitAtMost(Duration.ZERO));
-        return slotRequest.held().transform(result -> {
-            if (result.succeeded() && !hasEnded) {
+        return slotRequest.result().transform(result -> {
+            if (result.result() instanceof WaitResult.Granted granted && !hasEnded) {
                 lockRequests.remove(slotRequest);
-                deliverPermit(result.result());
+                deliverPermit(granted.lock());
                 return Future.succeededFuture(true);
             }
             sessionSemaphore().unclaim(slot);
             if (hasEnded) {
                 return Future.succeededFuture(true);
             }
-            if (result.cause() instanceof LockHeldException
-                    || Problems.isCode(result.cause(), ProblemCode.LOCK_DELAYED)) {
+            if (result.succeeded()) {
                 lockRequests.remove(slotRequest);
                 return Future.succeededFuture(false);
             }
@@ -161,7 +158,7 @@ public final class PermitRequest extends PendingLock {
             retriesStartedAtNanos = loop.nanoTime();
         }
         if (free == 0 || msSince(retriesStartedAtNanos) >= TRY_ACQUIRE_RETRY_LIMIT_MS) {
-            fail(noPermitException(holders));
+            end(busy(holders), null);
         }
     }
 
@@ -204,28 +201,28 @@ public final class PermitRequest extends PendingLock {
             isWaitOver = true;
             waitTimer = loop.after(retries.patienceMs(), () -> onWaitOver(answers));
         } else {
-            failAsBusy();
+            endAsBusy();
         }
     }
 
-    private void failAsBusy() {
+    private void endAsBusy() {
         Future<List<Reply.Holder>> holders = sessionSemaphore().holders();
         // Use a short timeout: the holders are needed only for the exception. The caller's wait time is already up, so
         // the request must fail promptly even if the cell does not respond.
         loop.within(HOLDERS_QUERY_TIMEOUT_MS, holders)
-                .onComplete(ignored -> fail(
+                .onComplete(ignored -> end(
                         holders.succeeded()
-                                ? noPermitException(holders.result())
-                                : new LockHeldException(
+                                ? busy(holders.result())
+                                : new WaitResult.NoResponse(
                                         "the cell did not answer in time whether a permit of " + name + " is free"
-                                                + session.client().retries().becauseOfIdentity(),
-                                        List.of(),
-                                        0)));
+                                                + session.client().retries().becauseOfIdentity()),
+                        null));
     }
 
-    private LockHeldException noPermitException(List<Reply.Holder> holders) {
+    private WaitResult busy(List<Reply.Holder> holders) {
         int permits = sessionSemaphore().nodes().permits();
-        return new LockHeldException(
+        return new WaitResult.Busy(
+                name,
                 holders.size() + " of the " + permits + " permits of " + name + " were taken after "
                         + waitedMs() + " ms"
                         + (holders.size() < permits
@@ -250,17 +247,23 @@ public final class PermitRequest extends PendingLock {
             semaphore.unclaim(permit.name());
             semaphore.leave();
         });
-        promise.complete(permit);
+        outcome.complete(new WaitResult.Granted(permit));
     }
 
     void fail(Throwable cause) {
         if (sessionSemaphore == null) {
-            promise.tryFail(cause);
-        } else if (!hasEnded) {
+            outcome.tryFail(cause);
+        } else {
+            end(null, cause);
+        }
+    }
+
+    private void end(@Nullable WaitResult result, @Nullable Throwable failure) {
+        if (!hasEnded) {
             Future.join(endAndReleaseLocks(), sessionSemaphore().leave())
                     .<Void>mapEmpty()
                     .onComplete(cleanedUp);
-            promise.fail(cause);
+            outcome.complete(result, failure);
         }
     }
 

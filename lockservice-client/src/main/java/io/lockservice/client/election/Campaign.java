@@ -6,6 +6,7 @@ import io.lockservice.client.internal.Retries;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockWait;
+import io.lockservice.client.lock.WaitResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
@@ -124,7 +125,7 @@ public final class Campaign {
     private void queue() {
         if (!isEnding) {
             waiting = new LockWait(sessions, wanted, null, log);
-            waiting.begin().onComplete(this::lead, this::waitFailed);
+            waiting.begin().compose(WaitResult::toLock).onComplete(this::lead, this::waitFailed);
         }
     }
 

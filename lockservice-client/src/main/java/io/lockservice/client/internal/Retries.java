@@ -147,7 +147,9 @@ public final class Retries {
      * load classes for seconds.
      */
     public long patienceMs() {
-        return isNew() ? callTimeoutMs() + PATIENCE_MS : Math.max(PATIENCE_MS, 2 * lastAnswerMs);
+        return isNew()
+                ? callTimeoutMs() + PATIENCE_MS
+                : Math.max(PATIENCE_MS, 2 * Math.min(lastAnswerMs, operationTimeoutMs));
     }
 
     /** A replica has answered with 401. */

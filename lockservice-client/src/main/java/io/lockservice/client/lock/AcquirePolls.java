@@ -1,7 +1,6 @@
 package io.lockservice.client.lock;
 
 import io.lockservice.api.ProblemCode;
-import io.lockservice.client.LockHeldException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
@@ -25,9 +24,6 @@ final class AcquirePolls {
     private static final Set<ProblemCode> NOTHING_THERE =
             Set.of(ProblemCode.LOCK_HELD, ProblemCode.DEADLOCK, ProblemCode.NO_SUCH_NODE);
 
-    /** The cell removes a queue entry no sooner than a second after the credentials of its poll have become invalid. */
-    private static final long LOST_AFTER_NANOS = 900_000_000;
-
     private enum Known {
         NOTHING,
         /** A queue entry, which may have become a grant since. */
@@ -40,7 +36,6 @@ final class AcquirePolls {
     private final Loop loop;
     private final String name;
     private final ApiCall<Optional<LockApi.Grant>> put;
-    private final long startNanos;
     private @Nullable Future<Optional<LockApi.Grant>> last;
     private Known known = Known.NOTHING;
     private @Nullable String sequencer;
@@ -55,7 +50,6 @@ final class AcquirePolls {
         this.loop = session.client().loop();
         this.name = name;
         this.put = put;
-        this.startNanos = loop.nanoTime();
     }
 
     /** Sends the next poll. The result is empty if the request is still queued. */
@@ -76,17 +70,6 @@ final class AcquirePolls {
     /** Whether the cell has put the request into its queue. */
     boolean isQueued() {
         return known == Known.ENTRY;
-    }
-
-    /**
-     * Whether the failure of a poll with {@code keepPlace} says that the queue entry is gone, because the next token was late. The only
-     * other reason for such a refusal comes at once: the session holds the lock in the other mode.
-     */
-    boolean hasLostPlace(Throwable failure) {
-        boolean isOfOthers = failure instanceof LockHeldException held
-                ? held.holders().stream().noneMatch(each -> each.session().equals(session.id()))
-                : Problems.isCode(failure, ProblemCode.LOCK_DELAYED);
-        return isOfOthers && loop.nanoTime() - startNanos >= LOST_AFTER_NANOS;
     }
 
     /** The cell remembers the request by its key: after it has answered one attempt, the others change nothing. */

@@ -124,7 +124,12 @@ public final class DistributedLock {
      */
     public Pending<HeldLocks> acquireAllAsync(Collection<String> names, LockOptions options) {
         try {
-            return new MultiLockRequest(this, sortedAbsoluteNames(names), options).begin();
+            if (names.isEmpty()) {
+                return Pending.of(new HeldLocks(this, Map.of()));
+            }
+            MultiLockRequest request = MultiLockRequest.start(this, names, options);
+            return new Pending<>(request.held().map(last -> request.locks()), request::cancel)
+                    .undoneBy(HeldLocks::release);
         } catch (LockServiceException e) {
             return Pending.failed(e);
         }
@@ -210,7 +215,7 @@ public final class DistributedLock {
         return LockApi.getLock(name).operation().path();
     }
 
-    private SortedSet<String> sortedAbsoluteNames(Collection<String> names) {
+    SortedSet<String> sortedAbsoluteNames(Collection<String> names) {
         return new TreeSet<>(names.stream().map(this::absolute).toList());
     }
 

@@ -3,7 +3,6 @@ package io.lockservice.client.lock;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
-import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Problems;
@@ -54,7 +53,7 @@ final class LocalQueue {
             // A waiting writer waits for this actor anyway.
             request.share(grant);
         } else if (request.isTryLock() && !mayComeAtOnce(ahead, request)) {
-            request.fail(new LockHeldException("this session already holds or waits for " + name, List.of(), 0));
+            request.giveUp(new WaitResult.Queued(name, "this session already holds or waits for " + name));
         } else if (isAgain && !isReader && request.options().waitTime() == null) {
             request.fail(new LockServiceException(
                     ProblemCode.DEADLOCK.label(),
@@ -79,6 +78,11 @@ final class LocalQueue {
             next.reachedHead();
         }
         admitReaders();
+    }
+
+    /** Whether the first entry only waits for the cell to confirm its withdrawal or release. */
+    boolean awaitsCleanup() {
+        return first != null && first.isLeaving();
     }
 
     /** Asks again at once. After a new grant, the last answer is out of date. */
@@ -131,8 +135,8 @@ final class LocalQueue {
         }
         readers.stream()
                 .filter(reader -> reader.isTryLock() && waiting.contains(reader))
-                .forEach(reader ->
-                        reader.fail(new LockHeldException("a writer holds or waits for " + name, holders, waiters)));
+                .forEach(reader -> reader.giveUp(
+                        new WaitResult.Busy(name, "a writer holds or waits for " + name, holders, waiters)));
         return false;
     }
 

@@ -27,6 +27,12 @@ final class LocalQueues {
         }
     }
 
+    /** See {@link LocalQueue#awaitsCleanup}. */
+    boolean awaitsCleanup(String name) {
+        LocalQueue line = lines.get(name);
+        return line != null && line.awaitsCleanup();
+    }
+
     /** Removes {@code request} from its queue, whether it is at the head or still waits. */
     void leave(String name, QueueEntry request) {
         LocalQueue line = lines.get(name);

@@ -1,11 +1,10 @@
 package io.lockservice.client.lock;
 
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.TraceId;
 import io.lockservice.client.LockHeldException;
+import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
-import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
@@ -153,24 +152,21 @@ public final class LockRequest extends PendingLock {
     }
 
     private void onWaitTimeout() {
-        if (state == State.QUEUED_LOCALLY) {
-            fail(new LockHeldException(
+        if (state == State.QUEUED_LOCALLY && !locks.queues().awaitsCleanup(name)) {
+            end(new WaitResult.Queued(
+                    name,
                     "this program held or awaited " + name + " in the same session until the wait was over"
-                            + retries.becauseOfIdentity(),
-                    List.of(),
-                    0));
+                            + retries.becauseOfIdentity()));
+        } else if (state == State.QUEUED_LOCALLY) {
+            endWithoutResponse();
         } else if (!isTryLock()) {
-            waitTimer = loop.after(REPLY_WAIT_AFTER_TIMEOUT_MS, this::failWithoutAnswer);
+            waitTimer = loop.after(REPLY_WAIT_AFTER_TIMEOUT_MS, this::endWithoutResponse);
         }
     }
 
-    /** Fails the request because the caller's wait is over and the cell has not answered. */
-    private void failWithoutAnswer() {
-        fail(new LockHeldException(
-                "the cell did not answer within " + options.waitTime() + " whether " + name + " is free"
-                        + retries.becauseOfIdentity(),
-                List.of(),
-                0));
+    private void endWithoutResponse() {
+        end(new WaitResult.NoResponse("the cell did not answer within " + options.waitTime() + " whether " + name
+                + " is free" + retries.becauseOfIdentity()));
     }
 
     /**
@@ -264,13 +260,16 @@ public final class LockRequest extends PendingLock {
         stopWaiting(State.DELIVERED);
         HeldLock lock = source.addHolder(options.actor());
         withdrawn.tryComplete();
-        promise.complete(lock);
+        outcome.complete(new WaitResult.Granted(lock));
     }
 
     private void onStillQueued(AcquirePolls currentPolls, long sentNanos) {
         failedPollCount = 0;
         if (isWaitOver()) {
-            fetchHoldersThenFail();
+            String detail = name + " was still held when the wait was over";
+            fetchBusy(session, name, detail)
+                    .otherwise(new WaitResult.Busy(name, detail, List.of(), 0))
+                    .onSuccess(this::end);
         } else if (TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - sentNanos) < pollMs / 2) {
             loop.after(PAUSE_AFTER_EARLY_REPLY_MS, () -> poll(currentPolls));
         } else {
@@ -278,13 +277,15 @@ public final class LockRequest extends PendingLock {
         }
     }
 
-    private void fetchHoldersThenFail() {
-        session.call(LockApi.getLock(name))
+    /** Asks the cell for the holders and waiters of a lock that was not free. */
+    static Future<WaitResult> fetchBusy(Session session, String name, String detail) {
+        return session.call(LockApi.getLock(name))
                 .future()
-                .onComplete((lock, failure) -> fail(new LockHeldException(
-                        name + " was still held when the wait was over",
-                        lock == null ? List.of() : LockApi.offered(lock.holders()),
-                        lock == null ? 0 : lock.waiters().size())));
+                .map(lock -> new WaitResult.Busy(
+                        name,
+                        detail,
+                        LockApi.offered(lock.holders()),
+                        lock.waiters().size()));
     }
 
     /**
@@ -292,10 +293,8 @@ public final class LockRequest extends PendingLock {
      * does not end the wait, because an existing queue entry needs no additional space.
      */
     private void onPollFailed(AcquirePolls currentPolls, Throwable failure) {
-        boolean mustWait = isTryingWithoutWait
-                && (failure instanceof LockHeldException || Problems.isCode(failure, ProblemCode.LOCK_DELAYED));
-        if (pollMs > 0 && !isWaitOver() && (mustWait || currentPolls.hasLostPlace(failure))) {
-            startPolling();
+        if (failure instanceof LockServiceException refusal && WaitResult.isBusy(refusal)) {
+            onBusy(refusal);
             return;
         }
         boolean isRetryable = retries.goesOn(failure)
@@ -312,21 +311,48 @@ public final class LockRequest extends PendingLock {
     }
 
     /**
-     * Fails this request, and removes its queue entry or hold from the cell. The session's next request for the same lock waits for this
-     * cleanup, so that a late release cannot take the lock away from the new holder.
+     * Queues again if wait time is left. The cell rejects a long poll as busy if the poll's queue entry was removed, for example because
+     * the next token was late. It also does so if this session holds the lock in the other mode, and then waiting is pointless.
      */
+    private void onBusy(LockServiceException refusal) {
+        boolean isHeldBySession = refusal instanceof LockHeldException held
+                && held.holders().stream().anyMatch(each -> each.session().equals(session.id()));
+        if (pollMs == 0 || isWaitOver() || isHeldBySession) {
+            end(new WaitResult.Busy(name, refusal));
+        } else if (isTryingWithoutWait) {
+            startPolling();
+        } else {
+            loop.after(PAUSE_AFTER_EARLY_REPLY_MS, () -> {
+                if (state == State.POLLING) {
+                    startPolling();
+                }
+            });
+        }
+    }
+
+    private void end(WaitResult result) {
+        withdraw(polls, () -> outcome.tryComplete(result));
+    }
+
     private void fail(Throwable cause) {
+        withdraw(cause instanceof SessionExpiredException ? null : polls, () -> outcome.tryFail(cause));
+    }
+
+    /**
+     * Removes this request's queue entry or hold from the cell. The session's next request for the same lock waits for this cleanup, so
+     * that a late release cannot take the lock away from the new holder.
+     */
+    private void withdraw(@Nullable AcquirePolls sentPolls, Runnable report) {
         if (state == State.DELIVERED || state == State.WITHDRAWING || state == State.ENDED) {
             return;
         }
-        AcquirePolls sentPolls = cause instanceof SessionExpiredException ? null : polls;
         stopWaiting(State.WITHDRAWING);
         if (sentPolls == null) {
             leaveLocalQueue();
         } else {
             sentPolls.withdraw(withdrawn::tryComplete, this::leaveLocalQueue);
         }
-        promise.tryFail(cause);
+        report.run();
     }
 
     private void leaveLocalQueue() {
@@ -390,6 +416,11 @@ public final class LockRequest extends PendingLock {
         @Override
         public void fail(Throwable cause) {
             LockRequest.this.fail(cause);
+        }
+
+        @Override
+        public void giveUp(WaitResult result) {
+            end(result);
         }
     }
 

@@ -1,17 +1,14 @@
 package io.lockservice.client.lock;
 
 import io.lockservice.api.ProblemCode;
-import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.OutcomeUnknownException;
-import io.lockservice.client.Pending;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
-import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.Retries;
 import io.lockservice.client.internal.session.SessionKeeper;
@@ -19,6 +16,7 @@ import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
@@ -31,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 public final class LockWait {
-    private static final long LOOK_MS = 100;
+    private static final long CHECK_INTERVAL_MS = 100;
 
     /**
      * What a program waits for.
@@ -73,12 +71,11 @@ public final class LockWait {
     private final @Nullable Duration limit;
     private final System.Logger log;
     private final long startNanos;
-    private final Promise<HeldLock> held = Promise.promise();
+    private final Promise<WaitResult> result = Promise.promise();
     private @Nullable PendingLock request;
     private Loop.@Nullable Timer timer;
     private int failures;
     private long overdueMs;
-    private boolean isLastTry;
 
     /** Ends the step that runs between two requests. */
     private Runnable endStep = () -> {};
@@ -95,30 +92,34 @@ public final class LockWait {
         this.startNanos = loop.nanoTime();
     }
 
-    /** Begins to wait. Any error ends the wait of a client that has never reached its cell, because its settings may be wrong. */
-    public Future<HeldLock> begin() {
+    /**
+     * Begins to wait. The result is {@code Granted} or {@code Busy}; a wait without a response from the cell fails as unavailable. Any error
+     * ends the wait of a client that has never reached its cell, because its settings may be wrong.
+     */
+    public Future<WaitResult> begin() {
         if (limit != null) {
-            timer = loop.after(limit.toMillis() + LOOK_MS, () -> lookForOutage(retries.answers(), LOOK_MS));
+            timer = loop.after(
+                    limit.toMillis() + CHECK_INTERVAL_MS, () -> checkForOutage(retries.answers(), CHECK_INTERVAL_MS));
         }
-        held.future().onComplete(ignored -> {
+        result.future().onComplete(ignored -> {
             endStep.run();
             if (timer != null) {
                 timer.cancel();
             }
         });
         ask();
-        return held.future();
+        return result.future();
     }
 
     /** Fails the wait with {@code why}, unless it has ended. Completes when the cell has removed the queue entry. */
     public Future<Void> cancel(Throwable why) {
         PendingLock last = request;
-        return held.tryFail(why) && last != null ? last.cancel() : Future.succeededFuture();
+        return result.tryFail(why) && last != null ? last.cancel() : Future.succeededFuture();
     }
 
     private void ask() {
         if (!isOver()) {
-            sessions.current().compose(this::renewed).compose(this::request).onComplete(this::granted, this::failed);
+            sessions.current().compose(this::renewed).compose(this::request).onComplete(this::ended, this::failed);
         }
     }
 
@@ -150,19 +151,35 @@ public final class LockWait {
         return session.remainingMs() > wanted.stopMarginMs().applyAsLong(session.leaseMs());
     }
 
-    private Future<HeldLock> request(Session session) {
+    private Future<WaitResult> request(Session session) {
         if (isOver()) {
-            return held.future();
+            return result.future();
         }
         PendingLock begun = wanted.request().apply(session, timeLeft());
         request = begun;
-        return begun.held();
+        // Only the cell can tell a busy lock from an outage that delays the session's earlier request.
+        return begun.result()
+                .compose(ended -> ended instanceof WaitResult.Queued queued
+                        ? LockRequest.fetchBusy(session, queued.name(), queued.detail())
+                                .recover(failure -> Finality.of(failure) == Finality.REFUSED
+                                        ? Future.succeededFuture(
+                                                new WaitResult.Busy(queued.name(), queued.detail(), List.of(), 0))
+                                        : Future.failedFuture(failure))
+                        : Future.succeededFuture(ended));
     }
 
-    private void granted(HeldLock lock) {
+    private void ended(WaitResult ended) {
         request = null;
-        if (lock.hasEnded() || !hasTime(lock.session()) || !held.tryComplete(lock)) {
-            lock.release().onComplete(ignored -> ask());
+        if (ended instanceof WaitResult.Granted granted) {
+            HeldLock lock = granted.lock();
+            if (lock.hasEnded() || !hasTime(lock.session()) || !result.tryComplete(granted)) {
+                lock.release().onComplete(ignored -> ask());
+            }
+        } else if (ended instanceof WaitResult.NoResponse) {
+            // The limit has passed, so this request does not wait in the cell. It runs until checkForOutage gives up.
+            ask();
+        } else {
+            result.tryComplete(ended);
         }
     }
 
@@ -172,11 +189,11 @@ public final class LockWait {
             return;
         }
         if (failure instanceof SessionExpiredException && !sessions.replaces()) {
-            held.fail(failure);
+            result.fail(failure);
         } else if (hasLostPlace(failure)) {
             wanted.tell(failure);
             loop.after(retries.pauseMs(failures++), this::ask);
-        } else if (goesOn(failure)) {
+        } else if (shouldRetry(failure)) {
             failures++;
             if (!wanted.tell(failure)) {
                 retries.report(log, "still waiting for " + wanted.name(), failure, failures);
@@ -189,43 +206,27 @@ public final class LockWait {
             // The client releases whatever the cell may have granted.
             Throwable last = unknown.getCause();
             boolean isRefused = last != null && Finality.of(last) == Finality.UNAUTHENTICATED;
-            held.fail(isRefused ? last : unavailable(Retries.lastAttempt(unknown), unknown));
-        } else if (failure instanceof LockHeldException busy && busy.holders().isEmpty() && !isLastTry) {
-            tryOnceMore();
+            result.fail(isRefused ? last : unavailable(Retries.lastAttempt(unknown), unknown));
         } else {
-            held.fail(failure);
+            result.fail(failure);
         }
     }
 
-    /** The wait may have ended without any answer. An outage or a slow line must not pass for another holder. */
-    private void tryOnceMore() {
-        isLastTry = true;
-        Pending<?> question = client.call(LockApi.getLock(wanted.name()));
-        endStep = question::cancel;
-        question.future().onComplete(asked -> {
-            if (asked.cause() instanceof NoLeaderException away) {
-                held.tryFail(away);
-            } else {
-                // The holder in that answer may be the request that was just withdrawn.
-                ask();
-            }
-        });
-    }
-
     /**
-     * After the limit, the wait goes on only while the cell answers this client: it may be busy, or far. The silence is counted in looks,
+     * After the limit, the wait goes on only while the cell answers this client: it may be busy, or far. The silence is counted in checks,
      * so that a pause of this process does not pass for an outage.
      */
-    private void lookForOutage(long answers, long silentMs) {
+    private void checkForOutage(long answers, long silentMs) {
         long now = retries.answers();
-        overdueMs += LOOK_MS;
+        overdueMs += CHECK_INTERVAL_MS;
         boolean isSilent = now == answers && silentMs >= retries.patienceMs();
         if (isSilent || overdueMs >= Math.max(retries.patienceMs(), retries.operationTimeoutMs())) {
             Throwable cause = retries.outage();
             String last = cause == null ? "" : "; the last attempt: " + cause.getMessage();
             cancel(unavailable("the cell did not answer in time" + last + retries.becauseOfIdentity(), cause));
         } else {
-            timer = loop.after(LOOK_MS, () -> lookForOutage(now, (now == answers ? silentMs : 0) + LOOK_MS));
+            timer = loop.after(
+                    CHECK_INTERVAL_MS, () -> checkForOutage(now, (now == answers ? silentMs : 0) + CHECK_INTERVAL_MS));
         }
     }
 
@@ -241,7 +242,7 @@ public final class LockWait {
                 : Problems.isCode(failure, ProblemCode.NO_SUCH_NODE);
     }
 
-    private boolean goesOn(Throwable failure) {
+    private boolean shouldRetry(Throwable failure) {
         return !Duration.ZERO.equals(timeLeft()) && retries.wasAccepted() && retries.isTemporary(failure);
     }
 
@@ -251,6 +252,6 @@ public final class LockWait {
     }
 
     private boolean isOver() {
-        return held.future().isComplete();
+        return result.future().isComplete();
     }
 }

@@ -28,14 +28,31 @@ public abstract class PendingLock {
      *
      * @hidden
      */
+    protected final Promise<WaitResult> outcome = Promise.promise();
+
+    /**
+     * Released form of {@link #outcome}.
+     *
+     * @hidden
+     */
     protected final Promise<HeldLock> promise = Promise.promise();
 
     private final long startNanos;
-    private Future<HeldLock> held = promise.future();
+    private Future<WaitResult> result = outcome.future();
 
     protected PendingLock(Loop loop) {
         this.loop = loop;
         this.startNanos = loop.nanoTime();
+        promise.future().onComplete(lock -> outcome.tryComplete(new WaitResult.Granted(lock)), outcome::tryFail);
+    }
+
+    /**
+     * Completes with the result of the wait. Fails if the request is cancelled or rejected, or if the session ends.
+     *
+     * @hidden
+     */
+    public final Future<WaitResult> result() {
+        return result;
     }
 
     /**
@@ -45,7 +62,7 @@ public abstract class PendingLock {
      *     the session ended, and with {@link CancellationException} after {@link #cancel}
      */
     public Future<HeldLock> held() {
-        return held;
+        return result.compose(WaitResult::toLock);
     }
 
     /**
@@ -76,10 +93,10 @@ public abstract class PendingLock {
      */
     public final Pending<HeldLock> pending() {
         return new Pending<>(
-                held,
+                held(),
                 () -> loop.execute(() -> {
                     cancel();
-                    promise.future().onSuccess(HeldLock::release);
+                    outcome.future().compose(WaitResult::toLock).onSuccess(HeldLock::release);
                 }));
     }
 
@@ -89,12 +106,12 @@ public abstract class PendingLock {
      * @hidden
      */
     protected final void begin(Runnable start) {
-        held = loop.call(() -> {
+        result = loop.call(() -> {
             // A cancellation on the loop overtakes a request from another thread.
-            if (!promise.future().isComplete()) {
+            if (!outcome.future().isComplete()) {
                 start.run();
             }
-            return promise.future();
+            return outcome.future();
         });
     }
 

@@ -27,4 +27,9 @@ interface QueueEntry {
 
     /** The entry cannot get the lock, and has to leave. */
     void fail(Throwable why);
+
+    /** The entry does not wait for the entries ahead of it, and has to leave. */
+    default void giveUp(WaitResult result) {
+        fail(result.toLock().cause());
+    }
 }

@@ -4,12 +4,10 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Pending;
 import io.lockservice.client.protocol.Checked;
+import io.lockservice.client.service.ClientPhase.Use;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -18,13 +16,13 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The boundary between the program's threads and the client's loop: calls cross it one way, results and callbacks the other. */
 final class Calls {
     final LockServiceClient client;
     final Loop loop;
+    final Lifecycle lifecycle;
     final CallObservers observers = new CallObservers();
     final boolean mayStartInBackground;
     private final String base;
@@ -33,24 +31,10 @@ final class Calls {
     private final ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
     // Confined to the loop.
-    final Set<ClientHold> holds = new LinkedHashSet<>();
     final Set<Start<?>> startsInBackground = new LinkedHashSet<>();
-    private final Set<Resource> open = new LinkedHashSet<>();
-    private final Set<Resource> elected = new LinkedHashSet<>();
-
-    /** The waits and watches, with the threads that have begun them. */
-    private final Map<Resource, Thread> ofThreads = new LinkedHashMap<>();
-
-    private final Set<Call<?>> requests = new LinkedHashSet<>();
-    private Consumer<ClientHold> lateHolds = hold -> {};
-    private @Nullable Future<Void> electedEnded;
-    private boolean servesBlocks = true;
-    private boolean isClosed;
 
     /** The thread whose call the loop begins right now. */
     private @Nullable Thread beginner;
-
-    private volatile boolean isClosing;
 
     Calls(LockServiceClient client, String baseDirectory, boolean mayStartInBackground) {
         this.mayStartInBackground = mayStartInBackground;
@@ -60,6 +44,7 @@ final class Calls {
         }
         this.client = client;
         this.loop = client.loop();
+        this.lifecycle = new Lifecycle(client);
     }
 
     /** Puts the base directory before a relative name. The empty name is that directory. */
@@ -158,79 +143,26 @@ final class Calls {
 
     /** Ends {@code resource} with the service, unless {@link #forget} comes first. On the loop. */
     void keep(Resource resource) {
-        open.add(resource);
+        lifecycle.keep(resource, Use.RESOURCE, null);
     }
 
-    /** The same for a candidacy or a share of shards, which {@link #endElected} ends too. */
-    void keepElected(Resource resource) {
-        keep(resource);
-        elected.add(resource);
-    }
-
-    /** The same for a wait or a watch. It outlasts the first phase of a close if its thread {@linkplain #worksOn works on}. */
+    /** The same for a wait or a watch, which a block may still need during a shutdown. */
     void keepForCaller(Resource resource) {
-        keep(resource);
-        if (beginner != null) {
-            ofThreads.put(resource, beginner);
-        }
+        lifecycle.keep(resource, Use.RESOURCE, beginner);
     }
 
     void forget(Resource resource) {
-        open.remove(resource);
-        elected.remove(resource);
-        ofThreads.remove(resource);
+        lifecycle.forget(resource);
     }
 
     void checkTakesCandidates() {
-        if (isClosing || electedEnded != null) {
+        if (!lifecycle.phase().allows(Use.ELECTION)) {
             throw Failures.closed();
         }
     }
 
-    /** Ends the program's candidacies and shards, and refuses new ones. On the loop. */
-    Future<Void> endElected() {
-        if (electedEnded == null) {
-            electedEnded = endAll(elected.stream());
-        }
-        return electedEnded;
-    }
-
-    /** The first phase of a close: ends the resources, and refuses new ones. {@code granted} gets the locks that it still grants. On the loop. */
-    Future<Void> endResources(Consumer<ClientHold> granted) {
-        isClosing = true;
-        lateHolds = granted;
-        return endAll(open.stream().filter(each -> !worksOn(ofThreads.get(each))));
-    }
-
-    /** Ends the waits and watches that the first phase has spared, and refuses new ones. On the loop. */
-    void endBlocks() {
-        servesBlocks = false;
-        endAll(ofThreads.keySet().stream());
-    }
-
-    /** The second phase: ends the reads, the writes and the resources that are left, and refuses all calls. On the loop. */
-    Future<Void> endRequests() {
-        isClosed = true;
-        List.copyOf(requests).forEach(Call::cancel);
-        // A candidacy is left only while its work hangs.
-        return endAll(open.stream().filter(each -> !(each instanceof Candidacy)));
-    }
-
-    private static Future<Void> endAll(Stream<Resource> resources) {
-        return Future.join(resources.toList().stream().map(Resource::end).toList())
-                .mapEmpty();
-    }
-
-    /** Whether the thread is inside a block whose locks are safe, and has not seen the request to stop. It can do all that it could before. */
-    private boolean worksOn(@Nullable Thread thread) {
-        List<ClientHold> own = thread == null || !servesBlocks
-                ? List.of()
-                : holds.stream().filter(each -> each.isOpenIn(thread)).toList();
-        return own.stream().anyMatch(ClientHold::isInUse) && own.stream().noneMatch(ClientHold::hasFailed);
-    }
-
     boolean isClosing() {
-        return isClosing;
+        return !lifecycle.phase().allows(Use.RESOURCE);
     }
 
     /** Ends a result that the program will never see. */
@@ -240,10 +172,10 @@ final class Calls {
         }
     }
 
-    private final class Call<T> {
+    private final class Call<T> implements Resource {
         private final CompletableFuture<T> result = new CompletableFuture<>();
         private final Thread caller = Thread.currentThread();
-        private final boolean isRequest;
+        private final Use use;
         private final Executor completer;
         private final UnaryOperator<Throwable> translation;
 
@@ -253,7 +185,7 @@ final class Calls {
         private volatile boolean hasEnded;
 
         Call(boolean isRequest, Executor completer, UnaryOperator<Throwable> translation) {
-            this.isRequest = isRequest;
+            this.use = isRequest ? Use.REQUEST : Use.RESOURCE;
             this.completer = completer;
             this.translation = translation;
         }
@@ -262,16 +194,16 @@ final class Calls {
             // Not on the loop: a thread that adds a stage to a complete future may run the program's stages.
             CompletableFuture<T> unused = result.whenComplete((value, failure) -> {
                 if (!hasEnded) {
-                    loop.execute(this::cancel);
+                    loop.execute(this::end);
                 }
             });
             loop.execute(() -> {
                 Pending<T> begun = begin(call);
                 running = begun;
-                if (isRequest && !isClosed) {
-                    requests.add(this);
+                if (use == Use.REQUEST) {
+                    lifecycle.keep(this, use, null);
                 }
-                begun.future().onComplete(this::end);
+                begun.future().onComplete(this::complete);
             });
             return result;
         }
@@ -279,9 +211,7 @@ final class Calls {
         private Pending<T> begin(Supplier<Pending<T>> call) {
             beginner = caller;
             try {
-                return isReachedByClose() && (isClosed || !worksOn(caller))
-                        ? Pending.failed(Failures.closed())
-                        : call.get();
+                return lifecycle.allows(use, caller) ? call.get() : Pending.failed(Failures.closed());
             } catch (RuntimeException invalid) {
                 return Pending.failed(invalid);
             } finally {
@@ -289,19 +219,14 @@ final class Calls {
             }
         }
 
-        /** Whether the close has reached the phase that ends calls of this kind. */
-        private boolean isReachedByClose() {
-            return isRequest ? isClosed : isClosing;
-        }
-
-        private void end(T value, @Nullable Throwable failure) {
+        private void complete(T value, @Nullable Throwable failure) {
             hasEnded = true;
             running = null;
-            requests.remove(this);
-            if (value instanceof ClientHold hold) {
-                lateHolds.accept(hold);
+            lifecycle.forget(this);
+            if (value instanceof ClientHold hold && isClosing()) {
+                hold.stop(StopReason.SHUTDOWN, null);
             }
-            boolean isEndedByClose = isReachedByClose() && failure instanceof CancellationException;
+            boolean isEndedByClose = !lifecycle.phase().allows(use) && failure instanceof CancellationException;
             completer.execute(() -> {
                 if (failure != null) {
                     result.completeExceptionally(
@@ -312,11 +237,13 @@ final class Calls {
             });
         }
 
-        private void cancel() {
+        @Override
+        public Future<Void> end() {
             Pending<T> now = running;
             if (now != null) {
                 now.cancel();
             }
+            return Future.succeededFuture();
         }
     }
 }

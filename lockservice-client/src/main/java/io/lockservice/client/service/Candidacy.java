@@ -52,7 +52,7 @@ final class Candidacy implements Resource, Campaign.Work {
             calls.keep(this);
         } else {
             calls.checkTakesCandidates();
-            calls.keepElected(this);
+            calls.lifecycle.keep(this, ClientPhase.Use.ELECTION, null);
         }
         campaign.begin().onComplete((ended, failure) -> {
             calls.forget(this);
@@ -70,9 +70,12 @@ final class Candidacy implements Resource, Campaign.Work {
         if (leading == null) {
             return Future.succeededFuture();
         }
-        leading.stopLeading();
-        // A shutdown hook that closes the client must not wait for the work that has started the hook.
-        return leading.releaseAtExit(done.future());
+        ClientHold hold = leading;
+        boolean isShutdown = kind.isBean() || calls.lifecycle.phase() != ClientPhase.OPEN;
+        hold.stop(isShutdown ? StopReason.SHUTDOWN : StopReason.CANDIDACY_ENDED, null);
+        // A callback that has called System.exit never returns, so the shutdown hook releases its lock.
+        return hold.unused()
+                .compose(over -> hold.isExiting() ? hold.end() : done.future().otherwiseEmpty());
     }
 
     @Override
@@ -88,22 +91,22 @@ final class Candidacy implements Resource, Campaign.Work {
         ClientHold hold = new ClientHold(calls, name, term.lock(), null, kind, thread);
         leading = hold;
         hold.watch();
-        calls.offLoop(() -> thread.run(() -> {
-            if (hold.lasts()) {
+        calls.offLoop(() -> thread.run(hold, () -> {
+            if (hold.isActive()) {
                 work.lead(hold);
             }
         }));
         // The work can learn of a loss before the client does, and end for that reason.
         return thread.ended()
-                .transform(result -> hold.check().transform(checked -> handOver(term, hold, result.cause())));
+                .transform(result -> hold.verify().transform(checked -> handOver(term, hold, result.cause())));
     }
 
     private Future<Boolean> handOver(Campaign.Term term, ClientHold hold, @Nullable Throwable thrown) {
-        boolean wasTold = hold.isTold();
+        boolean wasTold = hold.wasStoppedOrLost();
         term.ends(thrown == null ? "its work has ended" : "its work has failed");
         UserCode.run("the log", () -> warn(hold, wasTold, thrown));
         thrownByWork = thrown;
-        return hold.end().transform(released -> {
+        return term.lock().session().withinLease(hold.end()).transform(released -> {
             leading = null;
             return wasTold || thrown == null ? Future.succeededFuture(wasTold) : Future.failedFuture(thrown);
         });
@@ -113,10 +116,12 @@ final class Candidacy implements Resource, Campaign.Work {
     private void warn(ClientHold hold, boolean wasTold, @Nullable Throwable thrown) {
         if (wasTold && thrown instanceof InterruptedException) {
             String advice =
-                    ". To finish a step at a stop, check the hold between steps, and keep each below half the stop time";
+                    " after a request to stop. Wait with hold.waitLost instead of sleeping, and check the hold within the grace period,"
+                            + " or raise the stopTimeout";
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "an interrupt has cut the work for " + name + " short" + (hold.isSafe() ? advice : ""));
+                    "an interrupt has cut the work for " + name + " short"
+                            + (hold.phase().ownsLock() ? advice : ""));
         } else if (wasTold && thrown != null) {
             LOG.log(System.Logger.Level.WARNING, "the former leader of " + name + " has failed", thrown);
         } else if (!wasTold && thrown == null && kind.endsAt() != Campaign.EndsAt.ANY_ERROR) {

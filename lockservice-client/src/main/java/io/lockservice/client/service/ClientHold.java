@@ -1,6 +1,7 @@
 package io.lockservice.client.service;
 
 import io.lockservice.Hold;
+import io.lockservice.HoldState;
 import io.lockservice.LockLostException;
 import io.lockservice.LockService;
 import io.lockservice.api.LockMode;
@@ -19,7 +20,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -39,15 +40,20 @@ final class ClientHold implements Hold, Resource {
     private final long marginNanos;
     private final LockKind kind;
     private final @Nullable LeaderThread leader;
-    private final HoldEnd end;
+    private final HoldMachine machine;
 
     // Confined to the loop.
     private Loop.@Nullable Timer timer;
     private final Promise<Void> closed = Promise.promise();
     private @Nullable Thread taker;
-    private long stopEndNanos;
     private final Promise<Void> gone = Promise.promise();
-    private Future<Void> work = gone.future();
+    private @Nullable StopReason stopReason;
+
+    /** Completes when no code of the application runs under this hold anymore. */
+    private Future<Void> unused = gone.future();
+
+    /** After a stop request: completes with {@link #unused}, or when the stop timeout expires. */
+    private @Nullable Future<Void> stopped;
 
     /** {@code leader} is null for a lock outside an election. If there are {@code several} locks, {@code lock} is the last one. */
     ClientHold(
@@ -66,8 +72,7 @@ final class ClientHold implements Hold, Resource {
         this.session = lock.session();
         this.marginNanos = TimeUnit.MILLISECONDS.toNanos(Lease.stopMarginMs(session.leaseMs()));
         this.kind = kind;
-        this.end = new HoldEnd(calls::offLoop, leader);
-        this.stopEndNanos = calls.loop.nanoTime();
+        this.machine = new HoldMachine(calls, leader);
     }
 
     /** Begins to look for a loss, on the loop. */
@@ -80,11 +85,9 @@ final class ClientHold implements Hold, Resource {
             }
         };
         session.addOwnListener(jeopardy);
-        calls.holds.add(this);
         // The work of a leader may make calls after its lock has gone.
-        Future.join(gone.future(), leader == null ? gone.future() : leader.ended())
-                .onComplete(ignored -> calls.holds.remove(this));
-        lookAtLease();
+        calls.lifecycle.track(this, Future.join(gone.future(), leader == null ? gone.future() : leader.ended()));
+        watchLease();
         all.forEach(each -> each.onLost(reason -> lose(reason.detail())));
         Future.join(all.stream()
                         .map(each -> Future.future(end -> each.atEnd(end::complete)))
@@ -104,39 +107,75 @@ final class ClientHold implements Hold, Resource {
     }
 
     /**
-     * Tells the work, and returns how long the close waits for it. A hold without a living thread may have been forgotten, so it gets
-     * only the stop margin. Either way the lock stays in the cell until the hold is closed or the lease runs out.
+     * Asks the callback or the block to stop. Completes when that code has returned, or when the stop timeout of the first request has
+     * expired. {@code closer} is the thread that waits for a shutdown. On the loop.
      */
-    Future<Void> serviceCloses(@Nullable Thread closer) {
-        long stopMs = Math.max(kind.stopMs(), calls.client.retries().operationTimeoutMs());
-        stop("its client was closed", stopMs, stopMs / 2);
-        Thread thread = taker;
-        if (leader != null) {
-            work = calls.client.closing().orExit(leader.ended(), leader::isExiting, Math.max(stopMs, stopLeftMs()));
-        } else if (thread != null) {
-            work = calls.client.closing().orExit(work, () -> Closing.waitsForClose(thread, closer), stopMs);
+    Future<Void> stop(StopReason reason, @Nullable Thread closer) {
+        long timeoutMs = calls.client.retries().operationTimeoutMs();
+        safeNanos();
+        machine.stop(reason.text, kind.graceMs(timeoutMs));
+        if (stopped == null) {
+            Closing closing = calls.client.closing();
+            Thread thread = taker;
+            // A hold without a live thread may have been forgotten, so it gets only the stop margin.
+            boolean hasThread = leader != null || (thread != null && thread.isAlive());
+            long stopMs = hasThread ? kind.stopMs(timeoutMs) : TimeUnit.NANOSECONDS.toMillis(marginNanos);
+            if (leader != null) {
+                unused = closing.orExit(leader.ended(), leader::isExiting, stopMs);
+            } else if (thread != null) {
+                unused = closing.orExit(unused, () -> Closing.waitsForClose(thread, closer), stopMs);
+            }
+            stopped = closing.allowWork(stopMs, unused).andThen(waited -> loseIfRunning(stopMs));
         }
-        if (!gone.future().isComplete()) {
-            session.keepLocksUntil(work);
+        if (reason == StopReason.SHUTDOWN
+                && stopReason != reason
+                && !gone.future().isComplete()) {
+            session.keepLocksUntil(unused);
         }
-        return leader != null || (taker != null && taker.isAlive())
-                ? work
-                : calls.loop.within(TimeUnit.NANOSECONDS.toMillis(marginNanos), work);
+        stopReason = stopReason == StopReason.SHUTDOWN ? stopReason : reason;
+        return stopped;
     }
 
-    /** Whether work may still run under this hold. On the loop. */
+    private void loseIfRunning(long stopMs) {
+        if (leader != null && isInUse() && phase().ownsLock()) {
+            lose("its callback did not return in time");
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the callback for " + name + " has not returned within " + stopMs
+                            + " ms of the request to stop, and loses the lock. Return sooner, or raise its stopTimeout");
+        }
+    }
+
+    @Override
+    public void stepDown() {
+        if (leader == null) {
+            Hold.super.stepDown();
+            return;
+        }
+        safeNanos();
+        machine.stop(
+                StopReason.STEP_DOWN.text, kind.graceMs(calls.client.retries().operationTimeoutMs()));
+        machine.check();
+        calls.loop.execute(() -> stop(StopReason.STEP_DOWN, null));
+    }
+
+    /** After {@link #stop}: completes when the callback has returned or has called {@link System#exit}. On the loop. */
+    Future<Void> unused() {
+        return unused;
+    }
+
+    boolean isExiting() {
+        return leader != null && leader.isExiting();
+    }
+
+    /** Whether code of the application may still run under this hold. On the loop. */
     boolean isInUse() {
-        return !work.isComplete();
-    }
-
-    /** What is left of the time that the work has got to stop. On the loop. */
-    long stopLeftMs() {
-        return Loop.ceilMs(stopEndNanos - calls.loop.nanoTime());
+        return !unused.isComplete();
     }
 
     /** Whether this hold is open, and that thread works under it. On the loop. */
     boolean isOpenIn(Thread thread) {
-        return !end.isClosed() && (leader == null ? thread.equals(taker) : leader.is(thread));
+        return !machine.phase().isClosed() && (leader == null ? thread.equals(taker) : leader.is(thread));
     }
 
     /** Releases the lock in the cell. A later {@link #close} still reports the loss. */
@@ -156,13 +195,13 @@ final class ClientHold implements Hold, Resource {
 
     /** Whether this hold is open, and at least as strong as a lock in that mode. */
     boolean covers(LockMode mode) {
-        return !end.isClosed() && (lock.mode() == LockMode.EXCLUSIVE || mode == LockMode.SHARED);
+        return !machine.phase().isClosed() && (lock.mode() == LockMode.EXCLUSIVE || mode == LockMode.SHARED);
     }
 
-    private void lookAtLease() {
+    private void watchLease() {
         long nanos = safeNanos();
-        if (end.needsLock()) {
-            timer = calls.loop.after(TimeUnit.NANOSECONDS.toMillis(nanos), this::lookAtLease);
+        if (machine.phase().ownsLock()) {
+            timer = calls.loop.after(TimeUnit.NANOSECONDS.toMillis(nanos), this::watchLease);
         }
     }
 
@@ -193,20 +232,30 @@ final class ClientHold implements Hold, Resource {
 
     @Override
     public boolean isHeld() {
-        safeNanos();
-        return !end.look();
+        return state() == HoldState.HELD;
     }
 
-    /** Same as {@link #isHeld}, for the client itself. It does not count as the program's look. */
-    boolean lasts() {
+    @Override
+    public HoldState state() {
         safeNanos();
-        return !end.isOver();
+        return machine.check();
+    }
+
+    /** The current state, for the client itself. This call does not count as a check by the application. */
+    HoldPhase phase() {
+        safeNanos();
+        return machine.phase();
+    }
+
+    /** Same as {@link #isHeld}, but does not count as a check by the application. */
+    boolean isActive() {
+        return phase().state == HoldState.HELD;
     }
 
     @Override
     public Duration remaining() {
         long nanos = safeNanos();
-        return end.look() ? Duration.ZERO : Duration.ofNanos(nanos);
+        return machine.check() == HoldState.HELD ? Duration.ofNanos(nanos) : Duration.ZERO;
     }
 
     /** How long the lock is safe without a renewal. If it is no longer, this reports the loss. */
@@ -224,22 +273,18 @@ final class ClientHold implements Hold, Resource {
     public boolean waitLost(Duration timeout) throws InterruptedException {
         try {
             if (isHeld()) {
-                end.await(Checked.wait(timeout).toNanos());
+                machine.await(Checked.wait(timeout).toNanos());
             }
         } catch (InterruptedException e) {
-            if (isHeld() || !takesInterrupt()) {
+            if (isHeld() || !machine.clearInterrupt()) {
                 throw e;
             }
         }
         if (isHeld()) {
             return false;
         }
-        takesInterrupt();
+        machine.clearInterrupt();
         return true;
-    }
-
-    private boolean takesInterrupt() {
-        return leader != null && leader.takesInterrupt();
     }
 
     @Override
@@ -249,87 +294,38 @@ final class ClientHold implements Hold, Resource {
 
     @Override
     public void onLost(Runnable listener) {
-        end.listen(() -> UserCode.run("a listener for the loss of " + name, listener::run));
+        machine.listen(() -> UserCode.run("a listener for the loss of " + name, listener::run));
     }
 
-    /** Tells a leader to stop while its lock is still safe. Work that hangs loses the lock after its stop time. On the loop. */
-    void stopLeading() {
-        Future<Void> ended = Objects.requireNonNull(leader).ended();
-        long stopMs = Math.max(session.remainingMs(), kind.stopMs());
-        // A configured stop time limits the grace, even if more of the lease is left.
-        long graceMs = (kind.stopMs() > 0 ? kind.stopMs() : stopMs) / 2;
-        if (stop("the candidacy has ended", stopMs, graceMs)) {
-            long marginMs = TimeUnit.NANOSECONDS.toMillis(marginNanos);
-            calls.client
-                    .closing()
-                    .allowWork(stopMs - marginMs, ended)
-                    .onSuccess(waited -> overrun(ended, stopMs, marginMs));
-        }
-    }
-
-    private void overrun(Future<Void> ended, long stopMs, long marginMs) {
-        if (!ended.isComplete() && end.lose("its work did not stop in time")) {
-            releaseAfter(marginMs);
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "the work for " + name + " has not stopped within " + stopMs
-                            + " ms, and loses the lock. End it sooner, or raise its stopTimeout");
-        }
-    }
-
-    private boolean stop(String why, long stopMs, long graceMs) {
-        boolean isStopped = lasts() && end.stop(why, graceMs);
-        if (isStopped) {
-            stopEndNanos = calls.loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(stopMs);
-        }
-        return isStopped;
-    }
-
+    /**
+     * The session may survive the loss. A callback that hangs must then block other candidates no longer than an expiry would. But a
+     * shutdown never releases a lock that is in use, and lets the lease expire instead.
+     */
     private void lose(String why) {
-        if (end.lose(why)) {
-            releaseAfter(session.remainingMs());
+        if (machine.lose(why)) {
+            calls.loop.after(session.remainingMs() + kind.options().lockDelayMs(), () -> {
+                if (stopReason != StopReason.SHUTDOWN && calls.lifecycle.phase() == ClientPhase.OPEN) {
+                    release();
+                }
+            });
         }
-    }
-
-    /** The session may live on. Work that hangs must then keep others out no longer than an expiry would. */
-    private void releaseAfter(long delayMs) {
-        calls.loop.after(delayMs + kind.options().lockDelayMs(), () -> {
-            // A service that closes lets the lease run out instead.
-            if (!calls.isClosing()) {
-                release();
-            }
-        });
     }
 
     /** Whether a stop or a loss came before the close. */
-    boolean isTold() {
+    boolean wasStoppedOrLost() {
         safeNanos();
-        return end.isTold();
-    }
-
-    /** Whether this hold is open and not lost, as during a stop. */
-    boolean isSafe() {
-        return end.needsLock();
+        return machine.wasStoppedOrLost();
     }
 
     /** Whether the lock is lost, or the program has seen a stop. */
     boolean hasFailed() {
         safeNanos();
-        return end.failure() != null;
-    }
-
-    /** Completes with {@code ended}. But a leader that calls {@link System#exit} while it stops never ends, so this then releases. */
-    Future<Void> releaseAtExit(Future<Void> ended) {
-        LeaderThread thread = Objects.requireNonNull(leader);
-        return calls.client
-                .closing()
-                .orExit(ended, thread::isExiting, stopLeftMs())
-                .compose(over -> ended.isComplete() ? Future.succeededFuture() : end());
+        return machine.failure() != null;
     }
 
     /** Asks the cell, but does not wait out an outage. If the cell has released the lock, the lock is lost afterwards. */
-    Future<Void> check() {
-        if (!lasts()) {
+    Future<Void> verify() {
+        if (!isActive()) {
             return Future.succeededFuture();
         }
         return calls.loop.within(
@@ -354,9 +350,9 @@ final class ClientHold implements Hold, Resource {
 
     void throwIfFailed() {
         safeNanos();
-        String failure = end.failure();
+        String failure = machine.failure();
         if (failure != null) {
-            throw new LockLostException("lock-lost", name + " was lost while this program used it: " + failure, null);
+            throw new LockLostException("lock-lost", name + " " + failure, null);
         }
     }
 
@@ -368,7 +364,7 @@ final class ClientHold implements Hold, Resource {
 
     /** Returns false if the hold was closed before. */
     private boolean markClosed() {
-        boolean wasOpen = end.close();
+        boolean wasOpen = machine.close();
         if (kind.isReentrant()) {
             calls.loop.execute(closed::tryComplete);
         }
@@ -377,6 +373,6 @@ final class ClientHold implements Hold, Resource {
 
     @Override
     public String toString() {
-        return name + " (token " + token() + (lasts() ? ", held)" : ", not held)");
+        return name + " (token " + token() + ", " + phase().state.name().toLowerCase(Locale.ROOT) + ")";
     }
 }

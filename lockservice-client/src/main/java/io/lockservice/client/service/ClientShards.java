@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -54,16 +55,20 @@ final class ClientShards implements Shards, Resource {
 
     /** Fails if the cell refuses the member. In an outage the member joins later. */
     Pending<Shards> begin() {
-        calls.keepElected(this);
+        calls.lifecycle.keep(this, ClientPhase.Use.ELECTION, null);
         Future<Void> joined = member.joined().onFailure(refused -> end());
         return new Pending<>(
                 calls.loop
                         .within(calls.client.retries().operationTimeoutMs(), joined)
                         .andThen(waited -> hasReturned = true)
                         .compose(waited -> joined.failed()
-                                ? Future.failedFuture(calls.isClosing() ? Failures.closed() : joined.cause())
+                                ? Future.failedFuture(closedIfLeft(joined.cause()))
                                 : Future.succeededFuture(this)),
                 this::end);
+    }
+
+    private static Throwable closedIfLeft(Throwable failure) {
+        return failure instanceof CancellationException ? Failures.closed() : failure;
     }
 
     private ShardElection elect(int shard, String lock) {
@@ -76,7 +81,7 @@ final class ClientShards implements Shards, Resource {
             } finally {
                 holds.remove(shard);
             }
-            if (!hold.isTold()) {
+            if (!hold.wasStoppedOrLost()) {
                 // A plain return would end the candidacy, and nobody would own the shard.
                 throw new IllegalStateException("the program has closed the hold of a shard; leave that to the client");
             }
@@ -94,13 +99,18 @@ final class ClientShards implements Shards, Resource {
     @Override
     public SortedMap<Integer, Hold> owned() {
         SortedMap<Integer, ClientHold> now = new TreeMap<>(holds);
-        now.values().removeIf(hold -> !hold.lasts());
+        now.values().removeIf(hold -> !hold.isActive());
         return new TreeMap<>(now);
     }
 
     @Override
     public CompletableFuture<Void> setWeight(int weight) {
-        return calls.futureResource("setWeight", "", () -> new Pending<>(member.setWeight(weight), () -> {}));
+        return calls.futureResource(
+                "setWeight",
+                "",
+                () -> new Pending<>(
+                        member.setWeight(weight).recover(failure -> Future.failedFuture(closedIfLeft(failure))),
+                        () -> {}));
     }
 
     @Override

@@ -2,11 +2,13 @@ package io.lockservice.client.service;
 
 import io.lockservice.CellException;
 import io.lockservice.LockBusyException;
+import io.lockservice.LockHolder;
 import io.lockservice.LockLostException;
 import io.lockservice.UnavailableException;
 import io.lockservice.UnknownOutcomeException;
 import io.lockservice.VersionMismatchException;
 import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.OutcomeUnknownException;
@@ -15,10 +17,14 @@ import io.lockservice.client.Problems;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.internal.Finality;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Turns the full client's exceptions into those of {@link io.lockservice.LockService}. */
 final class Failures {
+    private static final String BUSY_ADVICE = "wait longer, or try again later";
+
     private Failures() {}
 
     /** Carries what a leader's work has thrown, which its caller gets as it is. */
@@ -27,6 +33,20 @@ final class Failures {
 
         OfWork(Throwable thrown) {
             super(thrown);
+        }
+    }
+
+    /** Carries a busy lock to the caller's thread. A {@code detail} of null stands for the cell's explanation. */
+    static final class Busy extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        final String name;
+        final LockServiceException refusal;
+
+        Busy(String name, LockServiceException refusal, @Nullable String detail) {
+            super(detail != null ? detail : name + " is busy: " + Problems.advised(refusal, BUSY_ADVICE));
+            this.name = name;
+            this.refusal = refusal;
         }
     }
 
@@ -55,6 +75,9 @@ final class Failures {
         if (failure instanceof OfWork) {
             return Objects.requireNonNull(failure.getCause());
         }
+        if (failure instanceof Busy busy) {
+            return busy(String.valueOf(busy.getMessage()), busy.name, busy.refusal);
+        }
         if (!(failure instanceof LockServiceException said)) {
             return failure;
         }
@@ -65,14 +88,22 @@ final class Failures {
             return new UnavailableException(said.detail() + " (" + said.code() + ")", said);
         }
         return switch (said.code()) {
-            case "lock-held", "lock-delayed" ->
-                new LockBusyException(Problems.advised(said, "wait longer, or try again later"), said);
+            case "lock-held", "lock-delayed" -> busy(Problems.advised(said, BUSY_ADVICE), "", said);
             case "generation-mismatch" -> new VersionMismatchException(said.detail(), said);
             case "sequencer-invalid" -> new LockLostException(said.code(), said.detail(), said);
             case Finality.CLIENT_CLOSED, SessionExpiredException.CLOSED ->
                 new CellException("closed", said.detail(), said);
             default -> new CellException(said.code(), said.detail(), said);
         };
+    }
+
+    private static LockBusyException busy(String detail, String name, LockServiceException refusal) {
+        List<LockHolder> holders = refusal instanceof LockHeldException held
+                ? held.holders().stream()
+                        .map(each -> new LockHolder(each.client(), each.note(), each.token()))
+                        .toList()
+                : List.of();
+        return new LockBusyException(detail, name, holders, refusal);
     }
 
     /** Throws a failure of another thread as it is. Only a leader's work has checked ones, and {@code elect} declares them. */

@@ -4,7 +4,6 @@ import io.lockservice.Hold;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.api.ProblemCode;
-import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Pending;
@@ -85,8 +84,8 @@ final class HoldsOfThreads {
         Pending<ClientHold> request = call.get();
         Future<Hold> held = request.future()
                 .recover(failure -> Future.failedFuture(
-                        selfWait != null && failure instanceof LockHeldException busy
-                                ? new LockHeldException(selfWait, busy.holders(), 0)
+                        selfWait != null && failure instanceof Failures.Busy busy
+                                ? new Failures.Busy(busy.name, busy.refusal, selfWait)
                                 : failure))
                 .map(hold -> {
                     keys.forEach(key -> taken.put(key, hold));

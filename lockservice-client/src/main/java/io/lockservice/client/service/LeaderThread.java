@@ -9,56 +9,53 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The thread of a leader's work. A loss interrupts it at once. A stop interrupts it after a grace, and that interrupt must not cancel the
- * leader's last writes. Thread-safe.
- */
+/** The thread that runs a leader's callback. Thread-safe. */
 final class LeaderThread {
-    /** How long calls ignore the interrupt if the work never looks at its hold. A loop of calls has no other way to stop. */
+    /** How long calls ignore the interrupt of a stop that the callback has not seen. A loop of calls has no other way to stop. */
     private static final long IGNORED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final ThreadLocal<LeaderThread> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<Running> CURRENT = new ThreadLocal<>();
 
-    private final Campaign.Term term;
+    final Campaign.Term term;
     private final Loop loop;
     private final Promise<Void> ended = Promise.promise();
     private @Nullable Thread thread;
-    private boolean isTold;
-    private boolean isOrderly;
-    private boolean hasNoticed;
-    private boolean hasTakenInterrupt;
+
+    /** Confined to the callback's thread. */
     private @Nullable Long firstIgnoredNanos;
+
+    private record Running(LeaderThread leader, ClientHold hold) {}
 
     LeaderThread(Campaign.Term term, Loop loop) {
         this.term = term;
         this.loop = loop;
     }
 
-    /** Whether a read or a write of the calling thread goes on, although the thread was interrupted. */
+    /** Whether a read or a write of the calling thread continues despite an interrupt. A stop must not cancel a leader's last writes. */
     static boolean ignoresInterrupt() {
-        LeaderThread current = CURRENT.get();
-        return current != null && current.ignores();
+        Running current = CURRENT.get();
+        return current != null
+                && current.leader().ignoresInterruptIn(current.hold().phase());
     }
 
-    private synchronized boolean ignores() {
-        // Once the lock is gone, another candidate may lead.
-        if (!isOrderly || !term.lock().isHeld()) {
-            return false;
+    private boolean ignoresInterruptIn(HoldPhase phase) {
+        if (phase != HoldPhase.STOP_REQUESTED) {
+            return phase == HoldPhase.STOP_SEEN;
         }
         if (firstIgnoredNanos == null) {
             firstIgnoredNanos = loop.nanoTime();
         }
-        return hasNoticed || loop.nanoTime() - firstIgnoredNanos < IGNORED_NANOS;
+        return loop.nanoTime() - firstIgnoredNanos < IGNORED_NANOS;
     }
 
-    /** Runs the work on the calling thread. */
-    void run(UserCode.Code work) {
+    /** Runs the callback on the calling thread. */
+    void run(ClientHold hold, UserCode.Code callback) {
         belongsTo(Thread.currentThread());
-        CURRENT.set(this);
+        CURRENT.set(new Running(this, hold));
         AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
         UserCode.run("the leader's work", () -> {
             try {
-                work.run();
+                callback.run();
             } catch (Throwable failure) {
                 thrown.set(failure);
             }
@@ -72,66 +69,23 @@ final class LeaderThread {
         thread = worker;
     }
 
-    /** Completes on the loop when the work has ended. Fails with what it has thrown. */
+    /** Completes on the loop when the callback has returned. Fails with what the callback has thrown. */
     Future<Void> ended() {
         return ended.future();
     }
 
-    /** Ends the term while the lock is safe. The work may finish its step for {@code graceMs}. */
-    synchronized void stop(String why, long graceMs) {
-        isTold = true;
-        isOrderly = true;
-        if (graceMs == 0) {
-            interrupt();
-        } else {
-            loop.within(graceMs, ended.future()).onSuccess(waited -> graceEnds());
-        }
-        term.ends(why);
-    }
-
-    private synchronized void graceEnds() {
-        if (isOrderly && !hasTakenInterrupt) {
-            interrupt();
-        }
-    }
-
-    synchronized void lose(String why) {
-        isTold = true;
-        isOrderly = false;
-        interrupt();
-        term.lost(why);
-    }
-
-    private void interrupt() {
+    synchronized void interrupt() {
         if (thread != null) {
             thread.interrupt();
         }
     }
 
-    /** The calling thread has seen that the hold is over. */
-    synchronized void notices() {
-        hasNoticed |= is(Thread.currentThread());
-    }
-
-    /**
-     * The calling thread has waited for the end of the term, so an interrupt would only break its cleanup. Returns whether that thread is
-     * the work, and was told.
-     */
-    synchronized boolean takesInterrupt() {
-        boolean isWork = isTold && is(Thread.currentThread());
-        if (isWork) {
-            hasTakenInterrupt = true;
-            Thread.interrupted();
-        }
-        return isWork;
-    }
-
-    /** Whether the work runs on that thread. */
+    /** Whether the callback runs on that thread. */
     synchronized boolean is(Thread other) {
         return other.equals(thread);
     }
 
-    /** Whether the work has called {@link System#exit}, and so never ends. */
+    /** Whether the callback has called {@link System#exit}, and so never returns. */
     synchronized boolean isExiting() {
         return thread != null && UserCode.isExiting(thread);
     }

@@ -16,8 +16,17 @@ import java.util.List;
  *
  * @param permits 0 unless the name is a semaphore
  * @param endsAt the errors that end a candidacy
+ * @param givenStopMs the application's {@code stopTimeout}; 0 if there is none
+ * @param defaultStopMs the stop timeout of a shard or a Spring bean; 0 for other holds
  */
-record LockKind(LockOptions options, int permits, boolean isReentrant, Campaign.EndsAt endsAt, long stopMs) {
+record LockKind(
+        LockOptions options,
+        int permits,
+        boolean isReentrant,
+        Campaign.EndsAt endsAt,
+        long givenStopMs,
+        long defaultStopMs,
+        boolean isBean) {
     private static final long SHARD_STOP_MS = 30_000;
 
     /** The calls that take options. */
@@ -33,7 +42,9 @@ record LockKind(LockOptions options, int permits, boolean isReentrant, Campaign.
     static LockKind of(List<LockOption> given, Use use) {
         LockOptions options = LockOptions.exclusive().withOwnActor();
         int permits = 0;
-        long stopMs = use == Use.SHARDS ? SHARD_STOP_MS : 0;
+        long stopMs = 0;
+        long defaultStopMs = use == Use.SHARDS ? SHARD_STOP_MS : 0;
+        boolean isBean = false;
         boolean leads = use == Use.ELECTION || use == Use.SHARDS;
         for (LockOption each : given) {
             if (each instanceof Options.Shared) {
@@ -55,7 +66,10 @@ record LockKind(LockOptions options, int permits, boolean isReentrant, Campaign.
                 require(
                         use == Use.BLOCKING,
                         "reentrant is an option of lock and tryLock, which know the holder's thread");
-            } else if (each instanceof Options.RetryOnError || each == ServiceParts.Option.OUTLAST_REFUSALS) {
+            } else if (each instanceof ServiceParts.BeanOption bean) {
+                isBean = true;
+                defaultStopMs = bean.stopTimeout().toMillis();
+            } else if (each instanceof Options.RetryOnError) {
                 require(leads, "retryOnError is an option of elections; leave it out for a lock");
             } else if (each instanceof Options.StopTimeout stop) {
                 require(leads, "stopTimeout is an option of elections and shards; leave it out for a lock");
@@ -64,14 +78,23 @@ record LockKind(LockOptions options, int permits, boolean isReentrant, Campaign.
                 throw new IllegalArgumentException("this client does not know the option " + each);
             }
         }
-        return new LockKind(options, permits, given.contains(LockOption.reentrant()), endsAt(given, use), stopMs);
+        Campaign.EndsAt endsAt = use == Use.SHARDS || isBean
+                ? Campaign.EndsAt.NO_ERROR
+                : given.contains(LockOption.retryOnError()) ? Campaign.EndsAt.REFUSAL : Campaign.EndsAt.ANY_ERROR;
+        return new LockKind(
+                options, permits, given.contains(LockOption.reentrant()), endsAt, stopMs, defaultStopMs, isBean);
     }
 
-    private static Campaign.EndsAt endsAt(List<LockOption> given, Use use) {
-        if (use == Use.SHARDS || given.contains(ServiceParts.Option.OUTLAST_REFUSALS)) {
-            return Campaign.EndsAt.NO_ERROR;
-        }
-        return given.contains(LockOption.retryOnError()) ? Campaign.EndsAt.REFUSAL : Campaign.EndsAt.ANY_ERROR;
+    /** How long a callback may take to see a stop request before the client interrupts it. */
+    long graceMs(long timeoutMs) {
+        // The interrupt must come before a Spring context with a short timeout stops waiting.
+        long defaultMs = isBean ? Math.min(timeoutMs, defaultStopMs) : timeoutMs;
+        return (givenStopMs > 0 ? givenStopMs : defaultMs) / 2;
+    }
+
+    /** How long the client waits for a callback or a block after a stop request. */
+    long stopMs(long timeoutMs) {
+        return Math.max(timeoutMs, givenStopMs > 0 ? givenStopMs : defaultStopMs);
     }
 
     private static void require(boolean condition, String otherwise) {

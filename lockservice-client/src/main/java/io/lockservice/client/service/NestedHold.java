@@ -1,6 +1,7 @@
 package io.lockservice.client.service;
 
 import io.lockservice.Hold;
+import io.lockservice.HoldState;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -35,6 +36,12 @@ final class NestedHold implements Hold {
     @Override
     public boolean isHeld() {
         return !isClosed.get() && outer.isHeld();
+    }
+
+    @Override
+    public HoldState state() {
+        HoldState state = outer.state();
+        return isClosed.get() && state != HoldState.LOST ? HoldState.RELEASED : state;
     }
 
     @Override

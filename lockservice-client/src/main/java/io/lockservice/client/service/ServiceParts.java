@@ -5,6 +5,7 @@ import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -14,18 +15,16 @@ import java.util.Optional;
  */
 public record ServiceParts(LockServiceClient client, SessionOptions sessions, boolean isClosed) {
     /**
-     * What only frameworks may ask for.
+     * Marks the candidacy of a Spring bean. The bean stays a candidate after any error, and the candidacy ends only when its context stops.
      *
+     * @param stopTimeout how long the context waits for the callback
      * @hidden
      */
-    public enum Option implements LockOption {
-        /** Keeps a candidate standing after any error, also after a refusal of the cell. The caller alone ends the candidacy. */
-        OUTLAST_REFUSALS
-    }
+    public record BeanOption(Duration stopTimeout) implements LockOption {}
 
     /** Same as {@link Hold#isHeld}, but the client does not take it for a sign that the program's work looks at its hold. */
     public static boolean isHeld(Hold hold) {
-        return hold instanceof ClientHold own ? own.lasts() : hold.isHeld();
+        return hold instanceof ClientHold own ? own.isActive() : hold.isHeld();
     }
 
     /**
@@ -38,8 +37,8 @@ public record ServiceParts(LockServiceClient client, SessionOptions sessions, bo
     }
 
     private static Runnable endElected(Calls calls) {
-        calls.loop.execute(calls::endElected);
-        return () -> calls.client.closing().closeWithCallbacks("the elected work", calls::endElected);
+        calls.loop.execute(calls.lifecycle::resign);
+        return () -> calls.client.closing().closeWithCallbacks("the elected work", calls.lifecycle::resign);
     }
 
     /**

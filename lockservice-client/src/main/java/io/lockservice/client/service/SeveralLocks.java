@@ -1,16 +1,14 @@
 package io.lockservice.client.service;
 
-import io.lockservice.client.Pending;
 import io.lockservice.client.Session;
 import io.lockservice.client.lock.DistributedLock;
-import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.HeldLocks;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.lock.LockWait;
+import io.lockservice.client.lock.MultiLockRequest;
 import io.lockservice.client.lock.PendingLock;
 import io.lockservice.client.protocol.Checked;
 import io.lockservice.client.time.Lease;
-import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -33,7 +31,7 @@ final class SeveralLocks {
     }
 
     LockWait.Wanted wanted() {
-        return new LockWait.Wanted(names.get(0), Request::new, Lease::stopMarginMs, null);
+        return new LockWait.Wanted(names.get(0), this::request, Lease::stopMarginMs, null);
     }
 
     /** All locks of the grant that the wait has accepted. From now on the caller releases them. */
@@ -42,32 +40,19 @@ final class SeveralLocks {
         return taken;
     }
 
-    private final class Request extends PendingLock {
-        private final Pending<HeldLocks> call;
-
-        Request(Session session, @Nullable Duration left) {
-            super(session.client().loop());
-            call = DistributedLock.of(session)
-                    .acquireAllAsync(names, left == null ? options : options.waitAtMost(left));
-            call.future().map(this::lastOf).onComplete(promise);
-        }
-
-        private HeldLock lastOf(HeldLocks locks) {
+    private PendingLock request(Session session, @Nullable Duration left) {
+        MultiLockRequest request = MultiLockRequest.start(
+                DistributedLock.of(session), names, left == null ? options : options.waitAtMost(left));
+        request.held().onSuccess(last -> {
+            HeldLocks locks = request.locks();
             newest = locks;
-            HeldLock last = locks.all().get(locks.all().size() - 1);
             // The wait releases a grant that is of no use.
             last.atEnd(() -> {
                 if (!locks.equals(taken)) {
                     locks.release();
                 }
             });
-            return last;
-        }
-
-        @Override
-        public Future<Void> cancel() {
-            call.cancel();
-            return call.future().<Void>mapEmpty().otherwiseEmpty();
-        }
+        });
+        return request;
     }
 }

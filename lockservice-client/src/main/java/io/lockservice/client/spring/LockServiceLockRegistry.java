@@ -93,11 +93,9 @@ public final class LockServiceLockRegistry implements ExpirableLockRegistry<Thre
         }
     }
 
-    /** Forgets locks that are not held and have not been used for {@code ageMs}. */
+    /** Does nothing, because the garbage collector removes unused locks. */
     @Override
-    public void expireUnusedOlderThan(long ageMs) {
-        locks.forgetUnused(ageMs);
-    }
+    public void expireUnusedOlderThan(long ageMs) {}
 
     /** Ends the session. Threads that wait for a lock get an exception. */
     @Override

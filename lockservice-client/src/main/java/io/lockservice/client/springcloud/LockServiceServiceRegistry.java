@@ -148,7 +148,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
             report(registration, Health.draining(reason));
             entry = registeredInstances.get(InstanceKey.of(registration));
         }
-        if (entry != null && (entry.wasEverUp || entry.registration.isRegistered())) {
+        if (entry != null && entry.registration.isRegistered()) {
             awaitHealthStored(entry);
         }
         return entry != null && entry.wasEverUp;
@@ -246,8 +246,11 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     private static void startDeregistration(@Nullable RegisteredInstance entry, List<Registration> leaving) {
         Registration held = entry == null ? null : entry.registration;
         if (held != null) {
+            // Without a valid lease the cell removes the entry by itself, and a wait would only delay a shutdown.
+            if (held.isRegistered()) {
+                leaving.add(held);
+            }
             held.deregister();
-            leaving.add(held);
         }
     }
 

@@ -5,6 +5,7 @@ import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.lock.LockWait;
+import io.lockservice.client.lock.WaitResult;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -36,8 +37,11 @@ final class Claim {
         locks.retainSession();
         return await(limit).map(lock -> {
             held = lock;
-            lock.atEnd(this::end);
             locks.heldLocksByName().put(name, lock);
+            lock.atEnd(() -> {
+                locks.heldLocksByName().remove(name, lock);
+                end();
+            });
             return lock;
         });
     }
@@ -46,7 +50,7 @@ final class Claim {
     private Future<HeldLock> await(@Nullable Duration left) {
         long startNanos = locks.nanoTime();
         wait = new LockWait(locks.sessions(), wanted, left, LOG);
-        return wait.begin().recover(failure -> {
+        return wait.begin().compose(WaitResult::toLock).recover(failure -> {
             Duration rest = left == null ? Duration.ZERO : left.minusNanos(locks.nanoTime() - startNanos);
             boolean goesOn = Finality.of(failure) == Finality.UNANSWERED && rest.toMillis() > 0;
             return goesOn ? await(rest) : Future.failedFuture(failure);

@@ -55,12 +55,10 @@ public final class ThreadLock implements Lock {
 
     private final ThreadLocks locks;
     private final String name;
-    private volatile long lastUsedAtNanos;
 
     ThreadLock(ThreadLocks locks, String name) {
         this.locks = locks;
         this.name = name;
-        this.lastUsedAtNanos = locks.nanoTime();
     }
 
     /** The name of the node that is locked. */
@@ -245,10 +243,6 @@ public final class ThreadLock implements Lock {
         return ownHold == null ? locks.heldLocksByName().get(name) : ownHold.lock;
     }
 
-    boolean isUnusedSince(long nanos) {
-        return lastUsedAtNanos - nanos <= 0;
-    }
-
     private static void throwIfInterrupted() throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
@@ -318,7 +312,6 @@ public final class ThreadLock implements Lock {
                             + " already, through another ThreadLocks or another form of its name, so it would wait"
                             + " forever");
         }
-        lastUsedAtNanos = locks.nanoTime();
         // Name this thread in the request, so that the cell can detect deadlocks between threads.
         LockOptions options = LockOptions.exclusive()
                 .withActor("thread-" + Thread.currentThread().getId());
@@ -359,7 +352,6 @@ public final class ThreadLock implements Lock {
 
     /** Removes the local record that this thread holds the lock, whatever its hold count. */
     private void endHold(Hold hold) {
-        lastUsedAtNanos = locks.nanoTime();
         locks.holds().remove(locks, name);
         locks.heldLocksByName().remove(name, hold.lock);
         locks.loop().execute(hold.claim::end);

@@ -7,9 +7,10 @@ import io.lockservice.client.SessionOptions;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.protocol.Checked;
+import java.lang.ref.WeakReference;
 import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +26,11 @@ public final class ThreadLocks implements AutoCloseable {
     private final SessionKeeper sessions;
     private final @Nullable SharedSession ownSession;
     private final ThreadHolds holds;
-    private final Map<String, ThreadLock> locks = new ConcurrentHashMap<>();
-    /** The locks that threads of this program hold, by node name. It can include a lost lock whose thread has not noticed the loss yet. */
+
+    /** Each key is the name object of its lock, so the entry is removed when the application drops the lock. */
+    private final Map<String, WeakReference<ThreadLock>> locks = new WeakHashMap<>();
+
+    /** The locks that threads of this program hold, by node name. */
     private final Map<String, HeldLock> heldLocksByName = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
@@ -53,22 +57,26 @@ public final class ThreadLocks implements AutoCloseable {
     }
 
     /**
-     * The lock of the node {@code name}. Locks are cached by the exact string, so always spell a node's name in the same way.
+     * The lock of the node {@code name}. The same string returns the same object while the application references that object, so always
+     * spell a node's name in the same way. A lock that is neither held nor referenced uses no memory.
      *
      * @throws IllegalArgumentException if {@code name} is not a valid name of a node
      */
-    public ThreadLock lock(String name) {
-        return locks.computeIfAbsent(name, key -> new ThreadLock(this, Checked.nodeName("a lock", key)));
+    public synchronized ThreadLock lock(String name) {
+        WeakReference<ThreadLock> cached = locks.get(name);
+        ThreadLock lock = cached == null ? null : cached.get();
+        if (lock == null) {
+            // Copy the name, because the application may keep its own string for longer than the lock.
+            lock = new ThreadLock(
+                    this, new String(Checked.nodeName("a lock", name).toCharArray()));
+            locks.remove(name);
+            locks.put(lock.name(), new WeakReference<>(lock));
+        }
+        return lock;
     }
 
-    /**
-     * Evicts the cached {@link ThreadLock} objects that are not held and have not been used for {@code ageMs}. An evicted object still
-     * works: if {@link #lock} later creates a new one for the same name, the two share their state.
-     */
-    public void forgetUnused(long ageMs) {
-        long sinceNanos = nanoTime() - TimeUnit.MILLISECONDS.toNanos(ageMs);
-        locks.values().removeIf(lock -> lock.isUnusedSince(sinceNanos) && isNotHeldByAnyThread(lock.name()));
-    }
+    /** Does nothing, because the garbage collector removes unused locks. */
+    public void forgetUnused(long ageMs) {}
 
     /**
      * Closes this object, so that no more locks can be acquired.
@@ -96,14 +104,6 @@ public final class ThreadLocks implements AutoCloseable {
                             "the session of these locks",
                             () -> ownSession.shutdown(holds.stop(hold -> hold.claim.isOf(this), caller)));
         }
-    }
-
-    /**
-     * Whether no thread of this program holds the lock. Also removes a lost lock from {@link #heldLocksByName}, because its thread may have
-     * ended without unlocking.
-     */
-    private boolean isNotHeldByAnyThread(String name) {
-        return heldLocksByName.computeIfPresent(name, (key, lock) -> lock.isOver() ? null : lock) == null;
     }
 
     boolean isClosed() {

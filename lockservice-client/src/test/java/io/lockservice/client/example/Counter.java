@@ -5,6 +5,7 @@ import io.lockservice.Hold;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.WriteOption;
+import java.time.Duration;
 
 /** The service of docs/using/java.md. */
 class Counter {
@@ -20,9 +21,8 @@ class Counter {
         long position = Long.parseLong(cell.read(POSITION).map(CellFile::text).orElse("0"));
         System.out.println("leads from " + position);
         try {
-            while (hold.isHeld()) {
+            while (!hold.waitLost(Duration.ofMillis(500))) {
                 System.out.println("sends record " + position);
-                Thread.sleep(500); // Stands for a call that blocks.
                 position++;
             }
         } finally {

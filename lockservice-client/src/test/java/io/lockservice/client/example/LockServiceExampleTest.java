@@ -108,7 +108,7 @@ class LockServiceExampleTest {
         try (Hold hold = cell.tryLock("/ls/local/app/import", Duration.ofSeconds(5))) {
             cell.write("/ls/local/app/report", "done", WriteOption.fencedBy(hold));
         } catch (LockBusyException e) {
-            System.out.println("somebody else imports");
+            System.out.println(e.name() + " is held by " + e.holders());
         }
         try (Hold reader = cell.lock("/ls/local/app/table", LockOption.shared())) {
             System.out.println("other readers may be here too: " + reader.isHeld());

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The commands {@code hold} and {@code stand} of the {@link JavaDriver}. {@link Part} has the orders of their work. */
@@ -73,13 +74,18 @@ record JavaPart(LockService cell, String name, String id) {
                 throw new OwnException(e);
             }
         }
-        if (end.equals("fail")) {
+        if (end.equals("resign")) {
+            hold.stepDown();
+        } else if (end.equals("fail")) {
             throw new OwnException(null);
         }
         return !end.equals("return");
     }
 
     private String write(String how, Hold hold) throws InterruptedException {
+        if (how.equals("state")) {
+            return hold.state().name().toLowerCase(Locale.ROOT);
+        }
         byte[] content = new byte[how.equals("flood") ? 2_000 : 1];
         return how.equals("unfenced")
                 ? cell.write(name + "-data", content)

@@ -139,6 +139,7 @@ class LifecycleTest {
         each(cast.workers(), Part::awaitTold);
         // lockctl kills work that goes on.
         if (actor.isLibrary()) {
+            each(cast.workers(), part -> assertEquals("lost", part.write("state -")));
             cell.outlast(A_WHILE);
             assertEquals(1, cell.queue(cast.leader().name()).size(), "it queues while its work runs");
         }
@@ -486,6 +487,26 @@ class LifecycleTest {
     }
 
     @Test
+    @Row("The leader steps down")
+    void theLeaderStepsDown() throws Exception {
+        startPrograms(LONG, LONG);
+        each(actor -> {
+            if (!actor.isLibrary()) {
+                return;
+            }
+            Part leader = actor.leader("leader", false);
+            assertEquals("held", leader.write("state resign"));
+            leader.awaitTold();
+            assertEquals("stopping", leader.write("state -"));
+            leader.assertCanWrite();
+            assertHandsOver(leader, "- return");
+            assertQueuesAndWorks(leader, 2);
+            leader.assertLogged(1);
+            actor.driver.await(".*(the leader has stepped down)", 0);
+        });
+    }
+
+    @Test
     @Row("The program closes its client")
     void theProgramClosesItsClient() throws Exception {
         startPrograms(LONG, LONG);
@@ -509,6 +530,7 @@ class LifecycleTest {
                     () -> cell.get(service).path("instances").isEmpty());
             each(cast.workers(), Part::assertCanWrite);
             if (actor.isLibrary()) {
+                each(cast.workers(), part -> assertEquals("stopping", part.write("state -")));
                 assertEquals("error closed", actor.hold(actor.name("late"), "").awaitResult());
                 assertEquals("error closed", actor.driver.ask("watch", actor.name("late")));
                 assertEquals("error closed", actor.driver.ask("register", "closing", "late"));

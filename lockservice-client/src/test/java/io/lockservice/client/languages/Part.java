@@ -34,7 +34,8 @@ import java.util.regex.Pattern;
  * write      with the sequencer             throw    pass the write's error on, if there is one
  * unfenced   without it                     wrap     the same, as the cause of an error "own"
  * flood      more than the quota allows     fail     fail with an error "own"
- *                                           return   return
+ * state      only print the hold's state    return   return
+ *                                           resign   step down, and go on
  * </pre>
  */
 record Part(Driver driver, String name, Path id) {

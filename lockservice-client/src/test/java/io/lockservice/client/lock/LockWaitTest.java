@@ -24,7 +24,8 @@ class LockWaitTest {
                         LockWait.Wanted.lock("/ls/local/job", LockOptions.exclusive(), leaseMs -> 0),
                         null,
                         System.getLogger("test"))
-                .begin();
+                .begin()
+                .compose(WaitResult::toLock);
         fixture.time.advanceMs(20_000);
         assertEquals(
                 "unauthenticated",

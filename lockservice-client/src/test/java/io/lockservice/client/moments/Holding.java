@@ -2,13 +2,16 @@ package io.lockservice.client.moments;
 
 import io.lockservice.CellException;
 import io.lockservice.Hold;
+import io.lockservice.HoldState;
 import io.lockservice.LockLostException;
 import io.lockservice.WriteOption;
 import io.lockservice.api.Sequencer;
 import io.lockservice.client.service.ServiceParts;
+import io.lockservice.client.transport.Call;
 import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.http.HttpMethod;
 import java.util.concurrent.CancellationException;
 
 /** The work of a thread under one {@link Hold}, with the checks of what a hold promises. */
@@ -37,6 +40,7 @@ final class Holding {
     private boolean waitsForInterrupt;
     private boolean isWorking = true;
     private boolean isOver;
+    private boolean isReleaseBegun;
 
     Holding(Service service, Hold hold) {
         this.service = service;
@@ -51,6 +55,25 @@ final class Holding {
             hold.onLost(told::tryComplete);
         }
         service.gave(hold);
+        if (world.cell.isGranted(node, hold.token())) {
+            world.cell.lock(node).holders().stream()
+                    .filter(each -> each.token() == hold.token())
+                    .forEach(own -> program.network.observe(call -> expectNoReleaseInShutdown(call, own.session())));
+        }
+    }
+
+    /** A client that shuts down never releases a lock while the lock's callback or block is still running. */
+    private void expectNoReleaseInShutdown(Call call, String session) {
+        boolean releases = call.method().equals(HttpMethod.DELETE)
+                && (call.path().startsWith("/v1/sessions/" + session)
+                        || (call.path().startsWith("/v1/locks" + node)
+                                && session.equals(call.headers().get("Lockservice-Session"))));
+        if (releases && !isReleaseBegun) {
+            isReleaseBegun = true;
+            world.story.expect(
+                    !isWorking || !service.isShuttingDown() || !world.cell.isGranted(node, hold.token()),
+                    () -> "the shutdown of " + program.name + " releases " + hold + " under running code");
+        }
     }
 
     /**
@@ -64,6 +87,10 @@ final class Holding {
             heldMs = nowMs;
             stopsByMs = nowMs + Math.min(1_000, program.options.leaseMs() / 6) - ROUNDING_MS;
         }
+        // The client may have begun to release a lock that was lost before the shutdown. That request can wait for the
+        // session.
+        isReleaseBegun =
+                isReleaseBegun || (isOver && isWorking && !service.isShuttingDown() && hold.state() == HoldState.LOST);
         return !isOver || (isWorking && nowMs < stopsByMs) || (waitsForInterrupt && program.hasRunSince(heldMs));
     }
 
@@ -82,7 +109,7 @@ final class Holding {
         } finally {
             String loss = close();
             // These two reasons leave all locks with the session, so that the last write may succeed.
-            boolean mayWrite = loss.endsWith("renew its lease in time") || loss.contains("its client was closed");
+            boolean mayWrite = loss.endsWith("renew its lease in time") || loss.contains("shutting down");
             world.story.expect(
                     !wroteAfterLoss || mayWrite, () -> program.name + " has written although it knew that " + loss);
         }
@@ -93,6 +120,9 @@ final class Holding {
         believeExclusive();
         try {
             if (program.dice.percent(30)) {
+                if (!world.isCalm() && program.dice.percent(30)) {
+                    hold.stepDown();
+                }
                 hold.waitLost();
             } else {
                 waitsForInterrupt = true;
@@ -119,8 +149,8 @@ final class Holding {
     /** Work does not stop at once, and now and then it hangs for longer than a close waits. */
     private void finishStep() {
         ProgramThread.awaitTurn();
-        ProgramThread.current()
-                .sleep(program.dice.timeMs(program.dice.percent(10) && !world.isCalm() ? 20_000 : 1_500));
+        boolean hangs = program.dice.percent(service.isShuttingDown() ? 40 : 10) && !world.isCalm();
+        ProgramThread.current().sleep(program.dice.timeMs(hangs ? 30_000 : 1_500));
     }
 
     /** Whether a fenced write succeeds. It must not if the cell had ended the grant before. */
@@ -167,7 +197,7 @@ final class Holding {
             loss = String.valueOf(e.getMessage());
         }
         ProgramThread.awaitTurn();
-        world.story.expect(!loss.endsWith("its client was closed"), () -> "a stop has failed the block of " + hold);
+        world.story.expect(!loss.contains("was not lost"), () -> "a stop has failed the block of " + hold);
         world.story.expect(wasSafe || !loss.isEmpty(), () -> "a block has ended normally without " + hold);
         return loss;
     }

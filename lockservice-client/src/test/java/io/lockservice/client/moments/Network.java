@@ -18,6 +18,7 @@ import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -29,6 +30,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +60,7 @@ final class Network implements Transport {
 
     private final Set<Promise<Response>> open = new LinkedHashSet<>();
     private final Queue<Runnable> atNextCall = new ArrayDeque<>();
+    private final List<Consumer<Call>> observers = new ArrayList<>();
     private int calls;
     private boolean hasOldEvents;
 
@@ -78,6 +81,11 @@ final class Network implements Transport {
         atNextCall.add(action);
     }
 
+    /** Shows {@code observer} each request that the client sends from now on. */
+    void observe(Consumer<Call> observer) {
+        observers.add(observer);
+    }
+
     /** From now on, polls for events meet a cell of version 7. */
     void useOldEvents() {
         hasOldEvents = true;
@@ -85,6 +93,7 @@ final class Network implements Transport {
 
     @Override
     public Future<Response> send(Call call) {
+        observers.forEach(each -> each.accept(call));
         Response refusal = hasOldEvents ? ScriptedNetwork.asVersion7(call) : null;
         if (refusal != null) {
             return Future.future(reply -> world.after(delayMs(false), () -> reply.complete(refusal)));

@@ -85,12 +85,17 @@ final class Program {
         return service;
     }
 
+    /** Notes the start of a pause or a suspension. */
+    void pauses() {
+        resumedMs = Long.MAX_VALUE;
+    }
+
     /** Notes the end of a pause or a suspension. */
     void resumes() {
         resumedMs = world.time.elapsedMs();
     }
 
-    /** Whether the process has run without a pause since that time. Only the running process may ask. */
+    /** Whether the process has run without a pause since that time. */
     boolean hasRunSince(long ms) {
         return resumedMs < ms;
     }

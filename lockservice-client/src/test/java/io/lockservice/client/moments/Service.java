@@ -30,6 +30,7 @@ final class Service {
     private final List<Hold> holds = new ArrayList<>();
     private boolean isClosing;
     private boolean isClosed;
+    private boolean isResigning;
 
     /** A call that blocks. */
     interface Blocking<T> {
@@ -100,10 +101,15 @@ final class Service {
         expectNoHoldIfClosed();
     }
 
-    /** Closes on a thread that holds no lock, as a shutdown hook does. */
+    /** Closes on a thread that holds no lock, as a shutdown hook does. A Spring context ends the elections some time earlier. */
     void close() {
         isClosing = true;
-        ProgramThread closer = program.start(0, thread -> {
+        boolean isSpring = program.dice.percent(50);
+        if (isSpring) {
+            var unused = ServiceParts.endElected(api);
+            program.client.loop().execute(() -> isResigning = true);
+        }
+        ProgramThread closer = program.start(isSpring ? program.dice.timeMs(30_000) : 0, thread -> {
             api.close();
             ProgramThread.awaitTurn();
             isClosed = true;
@@ -115,6 +121,11 @@ final class Service {
     /** Whether the program has begun to close the service or its client. */
     boolean isClosing() {
         return isClosing || program.isClosed();
+    }
+
+    /** Whether the client has begun its shutdown. */
+    boolean isShuttingDown() {
+        return isResigning || ServiceParts.of(api).orElseThrow().isClosed();
     }
 
     private void expectNoHoldIfClosed() {

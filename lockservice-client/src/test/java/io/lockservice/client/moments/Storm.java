@@ -97,6 +97,7 @@ final class Storm {
         if (!stopped.add(victim)) {
             return false;
         }
+        victim.pauses();
         stop.run();
         return lasting(true, lastsMs, () -> {
             stopped.remove(victim);

@@ -51,8 +51,9 @@ class PublicApiTest {
     void noReleasedClassOrMethodIsMissingOrChanged(int version) throws IOException {
         Options options = Options.newDefault();
         options.setAccessModifier(AccessModifier.PROTECTED);
-        // japicmp does not see that this element of an annotation has a default.
+        // japicmp does not see that these elements of annotations have defaults.
         options.addExcludeFromArgument(Optional.of("io.lockservice.client.testkit.LockServiceTest#secured()"), false);
+        options.addExcludeFromArgument(Optional.of("io.lockservice.Leads#stopTimeout()"), false);
         // Vert.x has annotations whose classes only its own build needs.
         options.addIgnoreMissingClassRegularExpression("io\\.vertx\\.codegen\\..*");
         List<JApiClass> classes = new JarArchiveComparator(JarArchiveComparatorOptions.of(options))

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.CellException;
 import io.lockservice.Hold;
+import io.lockservice.HoldState;
 import io.lockservice.LeaderWork;
 import io.lockservice.LockLostException;
 import io.lockservice.LockOption;
@@ -21,15 +22,18 @@ import io.lockservice.client.SessionOptions;
 import io.lockservice.client.virtual.ReplicaMode;
 import io.lockservice.client.virtual.ThreadedProgram;
 import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -61,6 +65,7 @@ class StopTest {
     enum Look {
         IS_HELD(Hold::isHeld),
         REMAINING(Hold::remaining),
+        STATE(Hold::state),
         LISTENER(hold -> hold.onLost(() -> {}));
 
         @SuppressWarnings("ImmutableEnumChecker")
@@ -169,7 +174,7 @@ class StopTest {
     }
 
     @Test
-    void aCleanupAfterWaitLostIsInterruptedOnlyAMarginBeforeTheRelease() {
+    void aCleanupAfterWaitLostIsInterruptedOnlyWhenTheStopTimeoutExpires() {
         lead(hold -> {
             worker.complete(Thread.currentThread());
             hold.waitLost();
@@ -181,14 +186,90 @@ class StopTest {
         });
         stop(End.CANCEL);
         until("the cleanup runs", stepEnds::hasQueuedThreads);
-        program.pass(STOP_MS - MARGIN_MS - 1);
+        program.pass(STOP_MS - 1);
         assertNotInterrupted();
         program.pass(MARGIN_MS);
         assertTrue(result(interrupted));
         assertTrue(program.isLocked(NAME));
-        program.pass(100);
+        program.pass(LEASE_MS);
         assertFalse(program.isLocked(NAME));
-        assertLogged("has not stopped within " + STOP_MS + " ms");
+        assertLogged("has not returned within " + STOP_MS + " ms");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"IS_HELD, 1", "REMAINING, 1", "STATE, 1", "IS_HELD, 25000", "REMAINING, 25000", "STATE, 25000"})
+    void aCallbackThatHasSeenTheStopIsNotInterruptedForIt(Look look, long stepMs) {
+        CompletableFuture<Boolean> hasSeen = new CompletableFuture<>();
+        lead(hold -> {
+            look.at.accept(hold);
+            worker.complete(Thread.currentThread());
+            stepEnds.acquireUninterruptibly();
+            look.at.accept(hold);
+            hasSeen.complete(true);
+            step();
+        });
+        stop(End.CLOSE);
+        program.pass(stepMs);
+        stepEnds.release();
+        result(hasSeen);
+        program.pass(STOP_MS - stepMs - 1);
+        assertNotInterrupted();
+        program.forceRelease(NAME);
+        program.finish(interrupted, 5);
+    }
+
+    @Test
+    void aCheckOnAnotherThreadDoesNotPreventTheInterrupt() {
+        CompletableFuture<Hold> term = new CompletableFuture<>();
+        lead(hold -> {
+            hold.onLost(() -> {});
+            term.complete(hold);
+            step();
+        });
+        stop(End.CLOSE);
+        assertEquals(HoldState.STOPPING, result(term).state());
+        program.pass(STOP_MS / 2 - 1);
+        assertNotInterrupted();
+        program.pass(1);
+        assertTrue(result(interrupted));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLeaderThatStepsDownQueuesBehindItsRival(boolean isFromCallback) {
+        BlockingQueue<Hold> terms = new LinkedBlockingQueue<>();
+        lead(hold -> {
+            terms.add(hold);
+            if (!worker.isDone()) {
+                try {
+                    step();
+                    hold.stepDown();
+                } catch (InterruptedException e) {
+                    assertFalse(isFromCallback);
+                }
+                own.write(OTHER, hold.state() + " " + Thread.interrupted(), WriteOption.fencedBy(hold));
+            }
+            hold.waitLost();
+        });
+        CompletableFuture<Hold> rival = service().async().requestLock(NAME);
+        program.pass(100);
+        Hold first = terms.remove();
+        if (isFromCallback) {
+            stepEnds.release();
+        } else {
+            first.stepDown();
+        }
+        Hold next = program.finish(rival, 5);
+        assertEquals(
+                "STOPPING false",
+                program.get(() -> own.read(OTHER)).orElseThrow().text());
+        assertThrows(IllegalStateException.class, next::stepDown);
+        program.run(next::close);
+        program.passUntil("the leader is elected again", 5, () -> !terms.isEmpty());
+        first.stepDown();
+        assertEquals(HoldState.HELD, terms.remove().state());
+        assertFalse(candidacy.isDone());
+        assertThat(log.messages()).noneMatch(each -> each.contains("no longer a candidate"));
     }
 
     @Test
@@ -262,7 +343,11 @@ class StopTest {
         Future<Boolean> closed = beginToClose();
         look.at.accept(hold);
         assertEquals("closed", failureOf(() -> own.lock(OTHER)).code());
-        assertThrows(LockLostException.class, hold::close);
+        assertEquals(HoldState.STOPPING, hold.state());
+        assertThat(assertThrows(LockLostException.class, hold::close))
+                .hasMessageContaining("was not lost")
+                .hasMessageContaining("shutting down");
+        assertEquals(HoldState.RELEASED, hold.state());
         program.finish(closed, 5);
     }
 
@@ -277,7 +362,8 @@ class StopTest {
             program.network(ReplicaMode.SILENT);
         }
         program.pass(isForced ? 1_000 : LEASE_MS);
-        assertThrows(LockLostException.class, hold::close);
+        assertThat(assertThrows(LockLostException.class, hold::close)).hasMessageContaining("was lost");
+        assertEquals(HoldState.LOST, hold.state());
     }
 
     private CellException failureOf(Callable<?> call) {

@@ -14,6 +14,7 @@ import io.lockservice.CellTransaction;
 import io.lockservice.Endpoint;
 import io.lockservice.Hold;
 import io.lockservice.LockBusyException;
+import io.lockservice.LockHolder;
 import io.lockservice.LockLostException;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
@@ -23,6 +24,8 @@ import io.lockservice.UnknownOutcomeException;
 import io.lockservice.VersionMismatchException;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.registry.Instance;
+import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.service.ServiceFixture.Background;
 import io.lockservice.client.threadlock.LostLockException;
 import io.lockservice.client.threadlock.ThreadLock;
@@ -40,6 +43,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -148,9 +152,9 @@ class TimeLimitsTest {
     }
 
     @Test
-    void workThatHangsKeepsOthersOutOnlyForALease() {
+    void workThatHangsKeepsOthersOutOnlyForTheTimeoutAndALease() {
         leadWithWorkThatHangs().cancel(true);
-        program.pass(LEASE_MS);
+        program.pass(TIMEOUT_MS + LEASE_MS);
         assertTrue(program.get(() -> own.tryLock(NAME, Duration.ZERO)).token()
                 > terms.remove().token());
     }
@@ -197,6 +201,62 @@ class TimeLimitsTest {
         CompletableFuture<Hold> third = own.async().requestLock(NAME, Duration.ofMillis(1), LockOption.permits(2));
         program.passUntil("the wait ends", 20, third::isDone);
         assertInstanceOf(LockBusyException.class, failureOf(third));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "true, 200", "false, 0", "false, 200"})
+    void aBusyLockIsNamedWithItsHolder(boolean isOwn, long limitMs) {
+        LockService holder = isOwn ? own : LockServices.over(program.client, SESSION);
+        Hold hold = program.finish(holder.async().requestLock(NAME, LockOption.note("host-a")), 5);
+        LockService relative = isOwn ? own : LockServices.over(program.client, SESSION, "/ls/local/app");
+        String name = isOwn ? NAME : "job";
+        Duration limit = Duration.ofMillis(limitMs);
+        List<Supplier<CompletableFuture<Hold>>> requests = List.of(
+                () -> relative.async().requestLock(name, limit),
+                () -> relative.async().requestLocks(List.of("/ls/local/app/a", name, "/ls/local/app/z"), limit));
+        for (Supplier<CompletableFuture<Hold>> request : requests) {
+            Throwable failure = program.finish(request.get().handle((granted, thrown) -> thrown), 5);
+            LockBusyException busy = assertInstanceOf(LockBusyException.class, failure);
+            assertEquals(name, busy.name());
+            assertEquals(
+                    List.of(new LockHolder("own", "host-a", hold.token())),
+                    busy.holders().stream()
+                            .map(each -> new LockHolder(each.client().substring(0, 3), each.note(), each.token()))
+                            .toList());
+            assertTrue(String.valueOf(busy.getMessage()).contains(name), busy::getMessage);
+        }
+    }
+
+    @Test
+    void aLockInItsLockDelayIsBusyAndHasNoHolder() {
+        LockService other = LockServices.over(program.client, SESSION.withLeaseMs(2_000));
+        program.finish(other.async().requestLock(NAME, LockOption.lockDelay(Duration.ofMinutes(1))), 5);
+        program.client.sessions().get(0).stopRenewal();
+        program.passUntil("the lease expires", 500, () -> !program.isLocked(NAME));
+        for (Duration limit : List.of(Duration.ZERO, Duration.ofMillis(200))) {
+            Throwable failure =
+                    program.finish(own.async().requestLock(NAME, limit).handle((granted, thrown) -> thrown), 5);
+            LockBusyException busy = assertInstanceOf(LockBusyException.class, failure);
+            assertEquals(NAME, busy.name());
+            assertEquals(List.of(), busy.holders());
+        }
+    }
+
+    @Test
+    void theWaitsOfAShutdownInAnOutageEndWithTheLeases() {
+        SessionOptions defaults = SessionOptions.named("own");
+        LockService service = LockServices.over(program.client, defaults);
+        NameRegistry registry = NameRegistry.of(program.client, defaults, 1);
+        Future<Void> registered =
+                registry.register("web", "a", Instance.at("10.0.0.7", 80)).registered();
+        CompletableFuture<Hold> hold = service.async().requestLock(NAME);
+        program.passUntil("both have begun", 5, () -> registered.isComplete() && hold.isDone());
+        program.run(hold.join()::close);
+        program.network(ReplicaMode.SILENT);
+        long startNanos = program.nanoTime();
+        program.passUntil("the registry has closed", 100, registry.shutdown()::isComplete);
+        program.passUntil("the client has closed", 100, program.client.shutdown()::isComplete);
+        assertTrue(Duration.ofNanos(program.nanoTime() - startNanos).toSeconds() < 14);
     }
 
     @Test

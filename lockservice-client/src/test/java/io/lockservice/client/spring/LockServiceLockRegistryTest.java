@@ -4,7 +4,6 @@ import static io.lockservice.process.Waiting.result;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -179,17 +178,12 @@ class LockServiceLockRegistryTest extends CellTest {
     }
 
     @Test
-    void unusedLocksAreForgottenHeldOnesNot() {
+    void aKeyHasOneLockObjectWhileThatIsReferenced() {
         LockServiceLockRegistry registry = registry();
-        ThreadLock held = registry.obtain("held");
-        ThreadLock unused = registry.obtain("unused");
-        held.lock();
-        registry.expireUnusedOlderThan(60_000);
-        assertSame(unused, registry.obtain("unused"));
+        ThreadLock lock = registry.obtain("order");
         registry.expireUnusedOlderThan(-1);
-        assertSame(held, registry.obtain("held"));
-        assertNotSame(unused, registry.obtain("unused"));
-        held.unlock();
+        System.gc();
+        assertSame(lock, registry.obtain("order"));
     }
 
     @Test

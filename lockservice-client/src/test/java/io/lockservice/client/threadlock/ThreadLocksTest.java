@@ -1,10 +1,10 @@
 package io.lockservice.client.threadlock;
 
 import static io.lockservice.process.Waiting.result;
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +18,7 @@ import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.testkit.LockServiceTest;
+import java.lang.ref.WeakReference;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -184,18 +185,18 @@ class ThreadLocksTest extends CellTest {
     }
 
     @Test
-    void aForgottenLockIsTheSameLockAsANewOneOfThatName() {
+    void anUnusedLockIsCollectedAndANewOneOfThatNameSharesItsState() {
         ThreadLocks locks = ThreadLocks.with(client(), SessionOptions.named("a"));
-        ThreadLock kept = locks.lock(NAME);
-        locks.forgetUnused(-1);
-        kept.lock();
+        WeakReference<ThreadLock> first = new WeakReference<>(locks.lock(NAME));
+        locks.lock(NAME).lock();
+        until("the lock object is collected", () -> {
+            System.gc();
+            return first.get() == null;
+        });
         ThreadLock anew = locks.lock(NAME);
-        assertNotSame(kept, anew);
-        anew.lock();
-        kept.unlock();
-        assertTrue(kept.token().isPresent());
+        assertTrue(anew.isHeldByCurrentThread());
         anew.unlock();
-        assertEquals(OptionalLong.empty(), kept.token());
+        assertEquals(OptionalLong.empty(), anew.token());
     }
 
     /** Each program holds the lock that the other one waits for, but no thread holds one and waits. */

@@ -20,9 +20,9 @@ class DocumentTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Importer", "Cleaner"})
-    void theLeadersAreThoseThatAreTested(String name) throws IOException {
-        String source = Files.readString(Path.of("src/test/java/com/example/leaders", name + ".java"));
-        assertTrue(Files.readString(PAGE).contains(source.substring(source.indexOf("@Component"))));
+    @ValueSource(strings = {"leaders/Importer", "leaders/Cleaner", "accounts/Deposits"})
+    void theBeansAreThoseThatAreTested(String name) throws IOException {
+        String source = Files.readString(Path.of("src/test/java/com/example", name + ".java"));
+        assertTrue(Files.readString(PAGE).contains(source.substring(source.indexOf("\n@") + 1)));
     }
 }

@@ -75,7 +75,7 @@ class LeaderBeansTest {
     private Instances instances;
     private LockService observer;
 
-    @Leads("${role:dispatcher}")
+    @Leads(value = "${role:dispatcher}", stopTimeout = "${stop:}")
     record Dispatcher(LeaderWork<?> work) implements LeaderWork<Exception> {
         @Override
         public void lead(Hold hold) throws Exception {
@@ -243,6 +243,53 @@ class LeaderBeansTest {
         assertEquals("", instances.holder(instances.leadership));
     }
 
+    @Test
+    void anIdleBeanIsInterruptedAfterHalfTheClientsTimeout() throws Exception {
+        var context = instances.start(
+                "a",
+                leader(hold -> {
+                    try {
+                        while (hold.isHeld()) {
+                            instances.diary.add("a works");
+                            new CountDownLatch(1).await();
+                        }
+                    } finally {
+                        instances.diary.add("a is " + hold.state());
+                    }
+                }),
+                LONG_LEASE,
+                "lockservice.client.operation-timeout=4s",
+                "spring.lifecycle.timeout-per-shutdown-phase=1h");
+        instances.expect("a works");
+        context.close();
+        instances.expect("a is STOPPING");
+    }
+
+    @Test
+    void theContextWaitsForTheStopTimeoutOfABean() throws Exception {
+        CountDownLatch over = new CountDownLatch(1);
+        var context = instances.start(
+                "a",
+                leader(hold -> {
+                            noting("a").lead(hold);
+                            instances.diary.add("a stops");
+                            over.await();
+                            instances.diary.add("a has saved");
+                        })
+                        .andThen(beans -> beans.registerBean(
+                                Database.class, () -> new Database(instances.diary, new AtomicBoolean()))),
+                LONG_LEASE,
+                "stop=1h",
+                "spring.lifecycle.timeout-per-shutdown-phase=1ms");
+        instances.expect("database starts", "a works");
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(context::close);
+        instances.expect("a stops");
+        assertEquals("a", instances.holder(instances.leadership));
+        over.countDown();
+        closed.get();
+        instances.expect("a has saved", "database stops");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theEventsOfEachTermCarryItsToken(boolean isBean) throws Exception {
@@ -332,6 +379,7 @@ class LeaderBeansTest {
                                 context.getBeanDefinition("dispatcher").setScope("prototype")));
         assertFails("its own application", leader(Hold::waitLost), Instances.ROLE);
         assertFails("the name of a node", leader(Hold::waitLost), "role=/leader");
+        assertFails("must be a duration", leader(Hold::waitLost), "stop=soon");
     }
 
     private void assertFails(String words, Consumer<AnnotationConfigApplicationContext> beans, String... properties) {

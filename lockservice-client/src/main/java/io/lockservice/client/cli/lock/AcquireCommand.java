@@ -15,6 +15,7 @@ import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.internal.MachineName;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.lock.WaitResult;
 import java.util.function.LongFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -97,7 +98,7 @@ public final class AcquireCommand extends CellCommand {
             if (Problems.isCode(refusal, ProblemCode.SESSION_REQUIRED)) {
                 throw CommandFailure.refused(
                         "cell-too-old", "the cell runs an earlier version; upgrade it, or use `lockctl lock`");
-            } else if (!NotedRequests.isConflict(refusal)) {
+            } else if (!WaitResult.isBusy(refusal)) {
                 throw refusal;
             }
             shell().failed(refusal);

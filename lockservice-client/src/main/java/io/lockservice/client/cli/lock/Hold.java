@@ -9,6 +9,7 @@ import io.lockservice.client.engine.Await;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockWait;
+import io.lockservice.client.lock.WaitResult;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Map;
@@ -71,7 +72,7 @@ final class Hold implements AutoCloseable {
             use(shell.await(client.loop().call(() -> {
                 LockWait wait = new LockWait(sessions, noted, limit, notes);
                 beforeRelease(() -> wait.cancel(new CancellationException()));
-                return wait.begin();
+                return wait.begin().compose(WaitResult::toLock);
             })));
         } catch (RuntimeException failure) {
             signal.check();

@@ -10,6 +10,7 @@ import io.lockservice.client.cli.program.StopSignal;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.engine.Await;
+import io.lockservice.client.lock.WaitResult;
 import io.vertx.core.Future;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -49,9 +50,9 @@ final class LeasedWait implements AutoCloseable {
         try {
             return ask(0);
         } catch (LockServiceException failure) {
-            if (limitMs == 0 || !(NotedRequests.isConflict(failure) || failure instanceof OutcomeUnknownException)) {
+            if (limitMs == 0 || !(WaitResult.isBusy(failure) || failure instanceof OutcomeUnknownException)) {
                 throw failure;
-            } else if (NotedRequests.isConflict(failure)) {
+            } else if (WaitResult.isBusy(failure)) {
                 shell.console().note(NotedRequests.waitingFor(name, failure));
             }
         }
@@ -75,7 +76,7 @@ final class LeasedWait implements AutoCloseable {
 
     /** Throws {@code failure} unless the wait can go on. */
     private void pauseAfter(LockServiceException failure, int setbacks) throws InterruptedException {
-        boolean hasLostPlace = failure instanceof SessionExpiredException || NotedRequests.isConflict(failure);
+        boolean hasLostPlace = failure instanceof SessionExpiredException || WaitResult.isBusy(failure);
         if (!hasLostPlace && !shell.goesOn(client, failure)) {
             throw failure;
         } else if (Integer.bitCount(setbacks) == 1) {

@@ -11,6 +11,7 @@ import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.coordination.DistributedSemaphore;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.lock.LockWait;
+import io.lockservice.client.lock.WaitResult;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -123,7 +124,7 @@ public final class LockCommand extends CellCommand {
             hold.acquire(wanted, waitTime);
             return runUnder(hold);
         } catch (LockServiceException refusal) {
-            if (!NotedRequests.isConflict(refusal)) {
+            if (!WaitResult.isBusy(refusal)) {
                 throw refusal;
             }
             shell().failed(refusal);

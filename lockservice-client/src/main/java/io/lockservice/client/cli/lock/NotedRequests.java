@@ -1,15 +1,14 @@
 package io.lockservice.client.cli.lock;
 
-import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockWait;
 import io.lockservice.client.lock.PendingLock;
+import io.lockservice.client.lock.WaitResult;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -34,11 +33,6 @@ final class NotedRequests {
     static LockWait.Wanted of(LockWait.Wanted plain, Notes notes, String role) {
         NotedRequests noted = new NotedRequests(plain, notes, role);
         return new LockWait.Wanted(plain.name(), noted::request, plain.stopMarginMs(), noted::setBack);
-    }
-
-    /** Whether {@code failure} says that somebody else has the lock, or had it until a moment ago. */
-    static boolean isConflict(Throwable failure) {
-        return failure instanceof LockHeldException || Problems.isCode(failure, ProblemCode.LOCK_DELAYED.label());
     }
 
     /** The note for a wait that follows this conflict. */
@@ -73,33 +67,35 @@ final class NotedRequests {
             this.session = session;
             this.limit = limit;
             this.step = plain.request().apply(session, Duration.ZERO);
-            step.held().recover(this::queue).onComplete(this::granted, promise::tryFail);
+            step.result().compose(this::queueIfBusy).onComplete(this::ended, outcome::tryFail);
         }
 
         @Override
         public Future<Void> cancel() {
-            promise.tryFail(new CancellationException());
+            outcome.tryFail(new CancellationException());
             return step.cancel();
         }
 
-        private Future<HeldLock> queue(Throwable failure) {
-            if (!(failure instanceof LockServiceException refusal) || !isConflict(refusal) || held().isComplete()) {
-                return Future.failedFuture(failure);
+        private Future<WaitResult> queueIfBusy(WaitResult first) {
+            if (first instanceof WaitResult.Granted || result().isComplete()) {
+                return Future.succeededFuture(first);
             }
             hasWaited = true;
-            notes.add(waitingFor(plain.name(), refusal));
+            if (first instanceof WaitResult.Busy busy) {
+                notes.add(waitingFor(plain.name(), busy.refusal()));
+            }
             Duration left = limit == null ? null : Checked.wait(limit.minusMillis(waitedMs()));
             if (Duration.ZERO.equals(left)) {
-                return Future.failedFuture(failure);
+                return Future.succeededFuture(first);
             }
             step = plain.request().apply(session, left);
-            return step.held();
+            return step.result();
         }
 
-        private void granted(HeldLock lock) {
+        private void ended(WaitResult result) {
             setbacks = 0;
-            if (!promise.tryComplete(lock)) {
-                lock.release();
+            if (!outcome.tryComplete(result)) {
+                result.toLock().onSuccess(HeldLock::release);
             }
         }
     }

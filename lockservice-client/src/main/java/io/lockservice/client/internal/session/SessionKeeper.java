@@ -96,7 +96,7 @@ public final class SessionKeeper {
         return last == null ? Future.succeededFuture() : last.shutdown();
     }
 
-    /** Closes the session for good. Completes like {@link Session#shutdown}. */
+    /** Closes the session for good. Completes like {@link Session#shutdownWithinLease}. */
     public Future<Void> close() {
         return closeAfter(Future.succeededFuture());
     }
@@ -128,7 +128,7 @@ public final class SessionKeeper {
         if (last == null) {
             done.complete();
         } else {
-            due.apply(last).compose(ignored -> last.shutdown()).onComplete(done);
+            due.apply(last).compose(ignored -> last.shutdownWithinLease()).onComplete(done);
         }
         return done.future();
     }

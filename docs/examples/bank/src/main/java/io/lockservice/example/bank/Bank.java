@@ -41,8 +41,6 @@ public final class Bank {
 
     /** Only the first program opens them. For the others the condition does not hold. */
     private void openAccounts() throws InterruptedException {
-        // A write creates the directory, which a transaction does not.
-        cell.write(DIRECTORY + "currency", "EUR");
         CellTransaction opening = cell.transaction().ifMissing(ACCOUNTS.get(0));
         ACCOUNTS.forEach(account -> opening.write(account, "100"));
         isCommitted(opening);

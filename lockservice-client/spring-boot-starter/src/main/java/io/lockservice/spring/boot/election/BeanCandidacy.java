@@ -24,15 +24,19 @@ final class BeanCandidacy {
     private final LeaderWork<?> work;
     private final LeaderListeners listeners;
     private final Thread candidate;
+    private final Duration timeout;
     private volatile @Nullable Term term;
 
+    /** The context waits for the longer of the two timeouts. A {@code stopTimeout} of zero means that the bean sets none. */
     BeanCandidacy(
             LockService service,
             String lock,
             String role,
             LeaderWork<?> work,
             LeaderListeners listeners,
+            Duration phaseTimeout,
             Duration stopTimeout) {
+        this.timeout = stopTimeout.compareTo(phaseTimeout) > 0 ? stopTimeout : phaseTimeout;
         this.role = role;
         this.work = work;
         this.listeners = listeners;
@@ -47,11 +51,13 @@ final class BeanCandidacy {
 
     private void stand(LockService service, String lock, Duration stopTimeout) {
         try {
-            // Another implementation knows only the public option.
-            LockOption retries = ServiceParts.of(service).isPresent()
-                    ? ServiceParts.Option.OUTLAST_REFUSALS
-                    : LockOption.retryOnError();
-            service.elect(lock, this::lead, retries, LockOption.stopTimeout(stopTimeout));
+            if (ServiceParts.of(service).isPresent()) {
+                service.elect(
+                        lock, this::lead, new ServiceParts.BeanOption(timeout), LockOption.stopTimeout(stopTimeout));
+            } else {
+                // Another implementation knows only the public options.
+                service.elect(lock, this::lead, LockOption.retryOnError(), LockOption.stopTimeout(timeout));
+            }
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
         } catch (Exception refused) {
@@ -95,16 +101,16 @@ final class BeanCandidacy {
         }
     }
 
-    /** Waits until the work has ended and its lock is released, but not beyond {@code endNanos}. */
-    void await(long endNanos) {
+    /** Waits until the work has ended and its lock is released, or the timeout has passed since {@code startNanos}. */
+    void await(long startNanos) {
         boolean isInterrupted = false;
         while (isWorthWaiting()) {
-            if (System.nanoTime() - endNanos > 0) {
+            if (System.nanoTime() - startNanos > timeout.toNanos()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         "the leader of " + role
                                 + " has not handed over, but the application stops now; return from lead()"
-                                + " when the hold is lost, or raise spring.lifecycle.timeout-per-shutdown-phase");
+                                + " when the hold is lost, or raise the stopTimeout of @Leads");
                 break;
             }
             try {

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -56,12 +57,28 @@ public final class LeaderBeans
         for (String bean : application.getBeanNamesForType(Object.class, true, false)) {
             Leads leads = application.findAnnotationOnBean(bean, Leads.class, false);
             if (leads != null) {
-                add(bean, application.getEnvironment().resolveRequiredPlaceholders(leads.value()));
+                add(
+                        bean,
+                        resolve(leads.value()),
+                        stopTimeout(bean, resolve(leads.stopTimeout()).strip()));
             }
         }
     }
 
-    private void add(String bean, String role) {
+    private String resolve(String text) {
+        return application.getEnvironment().resolveRequiredPlaceholders(text);
+    }
+
+    private static Duration stopTimeout(String bean, String text) {
+        try {
+            return text.isEmpty() ? Duration.ZERO : Checked.wait(DurationStyle.detectAndParse(text));
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalStateException(
+                    "the stopTimeout of the bean " + bean + " must be a duration such as 60s, not " + text, invalid);
+        }
+    }
+
+    private void add(String bean, String role, Duration stopTimeout) {
         if (!application.isSingleton(bean) || !(application.getBean(bean) instanceof LeaderWork<?> work)) {
             throw new IllegalStateException(
                     "the bean " + bean + " has @Leads, so it must be a singleton that implements LeaderWork");
@@ -75,7 +92,7 @@ public final class LeaderBeans
         }
         LockService service = application.getBean(LockService.class);
         LeaderListeners listeners = new LeaderListeners(application);
-        candidates.put(lock, () -> new BeanCandidacy(service, lock, role, work, listeners, timeout));
+        candidates.put(lock, () -> new BeanCandidacy(service, lock, role, work, listeners, timeout, stopTimeout));
     }
 
     @Override
@@ -112,9 +129,9 @@ public final class LeaderBeans
             ending = standing;
             standing = List.of();
         }
-        long endNanos = System.nanoTime() + timeout.toNanos();
+        long startNanos = System.nanoTime();
         ending.forEach(BeanCandidacy::end);
-        ending.forEach(each -> each.await(endNanos));
+        ending.forEach(each -> each.await(startNanos));
     }
 
     @Override

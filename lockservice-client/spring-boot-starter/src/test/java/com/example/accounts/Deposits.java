@@ -1,0 +1,22 @@
+package com.example.accounts;
+
+import io.lockservice.Hold;
+import io.lockservice.LockService;
+import org.springframework.stereotype.Service;
+
+@Service
+public class Deposits {
+    private final LockService cell;
+    private final Accounts accounts;
+
+    Deposits(LockService cell, Accounts accounts) {
+        this.cell = cell;
+        this.accounts = accounts;
+    }
+
+    public void deposit(String account, long cents) throws InterruptedException {
+        try (Hold hold = cell.lock(cell.nameOf("/ls/local/orders/accounts", account))) {
+            accounts.add(account, cents, hold.token()); // This @Transactional method commits before it returns.
+        }
+    }
+}

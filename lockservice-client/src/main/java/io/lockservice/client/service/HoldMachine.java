@@ -1,0 +1,140 @@
+package io.lockservice.client.service;
+
+import io.lockservice.HoldState;
+import io.lockservice.client.service.HoldPhase.Event;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Moves a hold through its {@link HoldPhase}s, and notifies the application. Thread-safe. */
+final class HoldMachine {
+    private final Calls calls;
+    private final @Nullable LeaderThread leader;
+    private final CountDownLatch notHeld = new CountDownLatch(1);
+    private final List<Runnable> listeners = new ArrayList<>();
+    private volatile HoldPhase phase = HoldPhase.UNCHECKED;
+
+    /** The reason for the stop or the loss. */
+    private volatile @Nullable String reason;
+
+    /** Why closing the hold throws. */
+    private volatile @Nullable String failure;
+
+    /** {@code leader} is null for a lock outside an election. */
+    HoldMachine(Calls calls, @Nullable LeaderThread leader) {
+        this.calls = calls;
+        this.leader = leader;
+    }
+
+    HoldPhase phase() {
+        return phase;
+    }
+
+    /** Whether a stop or a loss came before the close. */
+    boolean wasStoppedOrLost() {
+        return reason != null;
+    }
+
+    /** Why the block failed, or null. A block that has seen a stop may have returned before finishing its work. */
+    @Nullable
+    String failure() {
+        return failure;
+    }
+
+    /** The application checks its hold. */
+    synchronized HoldState check() {
+        boolean isHolder = leader == null || leader.is(Thread.currentThread());
+        phase = phase.after(isHolder ? Event.CHECK_BY_HOLDER : Event.CHECK);
+        if (phase == HoldPhase.STOP_SEEN) {
+            failure = "was not lost, but this code saw a request to stop and may be incomplete: " + reason;
+            clearInterrupt();
+        }
+        return phase.state;
+    }
+
+    synchronized void stop(String why, long graceMs) {
+        HoldPhase before = phase;
+        if (move(Event.STOP)) {
+            if (leader != null) {
+                leader.term.ends(why);
+                if (before == HoldPhase.UNCHECKED) {
+                    leader.interrupt();
+                } else {
+                    calls.loop.execute(
+                            () -> calls.loop.within(graceMs, leader.ended()).onSuccess(waited -> graceExpired()));
+                }
+            }
+            notifyApplication(why);
+        }
+    }
+
+    private synchronized void graceExpired() {
+        if (leader != null && phase == HoldPhase.STOP_REQUESTED) {
+            leader.interrupt();
+        }
+    }
+
+    /** Returns false if the hold was lost or closed before. */
+    synchronized boolean lose(String why) {
+        if (!phase.ownsLock()) {
+            return false;
+        }
+        String cause = reason == null ? why : reason + ", and then " + why;
+        failure = "was lost while this program used it: " + cause;
+        move(Event.LOSS);
+        if (leader != null) {
+            leader.interrupt();
+            leader.term.lost(why);
+        }
+        notifyApplication(cause);
+        return true;
+    }
+
+    /** Returns false if the hold was closed before. */
+    synchronized boolean close() {
+        notHeld.countDown();
+        return move(Event.CLOSE);
+    }
+
+    /** Adding a listener counts as a check, and so does running the listener. */
+    synchronized void listen(Runnable listener) {
+        check();
+        listeners.add(listener);
+        if (reason != null) {
+            notifyApplication(reason);
+        }
+    }
+
+    /** Waits until the hold is stopping, lost or closed, or for this time. */
+    void await(long nanos) throws InterruptedException {
+        boolean unused = notHeld.await(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Clears the interrupt of a stop or a loss. Returns false if the caller is not a leader's callback, or if neither has happened. */
+    synchronized boolean clearInterrupt() {
+        boolean isOwn = reason != null && leader != null && leader.is(Thread.currentThread());
+        if (isOwn) {
+            Thread.interrupted();
+        }
+        return isOwn;
+    }
+
+    private boolean move(Event event) {
+        HoldPhase before = phase;
+        phase = before.after(event);
+        return phase != before;
+    }
+
+    private void notifyApplication(String why) {
+        reason = why;
+        notHeld.countDown();
+        // A leader's listener runs on another thread, so the callback itself has not seen the stop.
+        if (leader == null && !listeners.isEmpty()) {
+            check();
+        }
+        listeners.forEach(calls::offLoop);
+        listeners.clear();
+    }
+}

@@ -1,0 +1,146 @@
+package io.lockservice.client.service;
+
+import io.lockservice.LockService;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Loop;
+import io.lockservice.client.internal.log.PlainLog;
+import io.lockservice.client.internal.session.SessionKeeper;
+import io.lockservice.client.service.ClientPhase.Use;
+import io.vertx.core.Future;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves a service through its {@link ClientPhase}s. Each transition ends the resources that the new state no longer allows. Confined to
+ * the loop, except for {@link #phase}.
+ */
+final class Lifecycle {
+    private static final System.Logger LOG = PlainLog.of(LockService.class);
+
+    /** The time that a block needs to release its first lock after its wait for a second lock has failed. */
+    private static final long FINISHING_MS = 1_000;
+
+    private final LockServiceClient client;
+    private final Loop loop;
+    private final Set<ClientHold> holds = new LinkedHashSet<>();
+    private final Map<Resource, Owner> resources = new LinkedHashMap<>();
+    private volatile ClientPhase phase = ClientPhase.OPEN;
+
+    /** Completes when all resources that the transitions have ended so far are gone. */
+    private Future<Void> ended = Future.succeededFuture();
+
+    /** {@code thread} started the resource; null if the resource does not belong to a block. */
+    private record Owner(Use use, @Nullable Thread thread) {}
+
+    Lifecycle(LockServiceClient client) {
+        this.client = client;
+        this.loop = client.loop();
+    }
+
+    ClientPhase phase() {
+        return phase;
+    }
+
+    /** Whether the current state allows this use on {@code thread}. */
+    boolean allows(Use use, @Nullable Thread thread) {
+        if (phase.allows(use)) {
+            return true;
+        }
+        List<ClientHold> own = holds.stream()
+                .filter(each -> thread != null && each.isOpenIn(thread))
+                .toList();
+        return use == Use.RESOURCE
+                && phase.allows(Use.RESOURCE_OF_HOLDER)
+                && own.stream().anyMatch(ClientHold::isInUse)
+                && own.stream().noneMatch(ClientHold::hasFailed);
+    }
+
+    /** Ends {@code resource} in the first later state that does not allow its use, unless {@link #forget} comes first. */
+    void keep(Resource resource, Use use, @Nullable Thread thread) {
+        resources.put(resource, new Owner(use, thread));
+    }
+
+    void forget(Resource resource) {
+        resources.remove(resource);
+    }
+
+    /** Tracks a hold until {@code over} completes. A shutdown keeps its holds, because it must wait for their releases. */
+    void track(ClientHold hold, Future<?> over) {
+        holds.add(hold);
+        over.onComplete(ignored -> {
+            if (phase.allows(Use.RESOURCE)) {
+                holds.remove(hold);
+            }
+        });
+    }
+
+    /** Ends the candidacies and shards. Completes when their callbacks have returned and their locks are released. */
+    Future<Void> resign() {
+        enter(ClientPhase.RESIGNING);
+        return ended;
+    }
+
+    /** Closes the service. {@code closer} is the thread that waits for the close. Call this method once. */
+    Future<Void> close(SessionKeeper sessions, @Nullable Thread closer) {
+        long timeoutMs = client.retries().operationTimeoutMs();
+        Future<Void> stopped = stopHolds(closer);
+        enter(ClientPhase.STOPPING);
+        // Locks that the client grants during the shutdown do not extend the timeout.
+        Future<Void> allStopped = stopHoldsUntilIdle(closer);
+        loop.within(timeoutMs - Math.min(FINISHING_MS, timeoutMs / 2), allStopped)
+                .onSuccess(waited -> enter(ClientPhase.FINISHING));
+        return Future.join(stopped, loop.within(timeoutMs, allStopped)).compose(waited -> {
+            enter(ClientPhase.CLOSED);
+            Future<Void> released = releaseUnused();
+            boolean isAbandoned = holds.stream().anyMatch(ClientHold::isInUse);
+            long waitMs = isAbandoned ? 0 : timeoutMs;
+            return Future.join(loop.within(waitMs, ended), sessions.closeWhen(released))
+                    .mapEmpty();
+        });
+    }
+
+    private void enter(ClientPhase next) {
+        phase = next.compareTo(phase) > 0 ? next : phase;
+        List<Resource> ending = resources.entrySet().stream()
+                .filter(each -> !allows(each.getValue().use(), each.getValue().thread()))
+                .map(Map.Entry::getKey)
+                .toList();
+        ended = Future.join(
+                        ended, Future.join(ending.stream().map(Resource::end).toList()))
+                .mapEmpty();
+    }
+
+    private Future<Void> stopHolds(@Nullable Thread closer) {
+        return Future.join(List.copyOf(holds).stream()
+                        .map(hold -> hold.stop(StopReason.SHUTDOWN, closer))
+                        .toList())
+                .mapEmpty();
+    }
+
+    private Future<Void> stopHoldsUntilIdle(@Nullable Thread closer) {
+        Future<Void> stopped = stopHolds(closer);
+        return stopped.isComplete() ? stopped : stopped.compose(waited -> stopHoldsUntilIdle(closer));
+    }
+
+    /** Closing the session releases all locks with one write. But if a callback or block still runs, the session is left to expire. */
+    private Future<Void> releaseUnused() {
+        List<String> inUse =
+                holds.stream().filter(ClientHold::isInUse).map(ClientHold::name).toList();
+        if (inUse.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "the client closes, but the work under " + String.join(", ", inUse)
+                        + " has not ended. Close each hold in time, or raise the client's timeout or a leader's stopTimeout");
+        List<Future<Void>> releases = List.copyOf(holds).stream()
+                .filter(hold -> !hold.isInUse())
+                .map(ClientHold::release)
+                .toList();
+        return loop.within(client.retries().patienceMs(), Future.join(releases));
+    }
+}
