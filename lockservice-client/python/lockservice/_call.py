@@ -6,12 +6,11 @@ import http.client
 import json
 import math
 import os
+import queue
 import ssl
-import threading
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from queue import Empty, SimpleQueue
 from typing import Any
 
 from ._attempt import Attempt, NotSent, Outcome, Reply
@@ -19,6 +18,7 @@ from ._clock import LOOK_SECONDS, Stopwatch, backoff
 from ._errors import Error, OutcomeUnknown, Unavailable, refusal
 from ._hedging import Hedging
 from ._pace import Pace
+from ._process import start_thread
 from ._replica import Replica
 from ._replicas import Replicas, Response, log
 
@@ -94,7 +94,7 @@ class Call:
         self._deadline = self._pace.moment() if timing.at else min(timing.timeout + timing.wait, _REPEATABLE_SECONDS)
         self._hedging = Hedging(replicas, self._pace, [timing.at] if timing.at else replicas.in_order())
         self._order, self._open = self._hedging.order, self._hedging.open
-        self._outcomes: SimpleQueue[tuple[Attempt, Outcome]] = SimpleQueue()
+        self._outcomes: queue.SimpleQueue[tuple[Attempt, Outcome]] = queue.SimpleQueue()
         self._asks = True
         self._failures = 0
         self._last: Exception | None = None
@@ -109,7 +109,7 @@ class Call:
                     self._ask()
                 until = min(self._due, self._deadline) if self._asks else self._deadline
                 until = min(until, self._now() + self._look)
-                with suppress(Empty):
+                with suppress(queue.Empty):
                     if response := self._judge(*self._outcomes.get(timeout=max(0, until - self._now()))):
                         return response
         finally:
@@ -183,7 +183,7 @@ class Call:
         steps = send()
         for _ in steps:
             try:
-                threading.Thread(target=list, args=(steps,), name="lockservice-attempt", daemon=True).start()
+                start_thread("attempt", list, steps)
                 return
             except RuntimeError:
                 # Some versions of Python start no thread while they exit.

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-import os
+import queue
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, nullcontext, suppress
-from queue import Empty, SimpleQueue
 from typing import Any
 from urllib.parse import quote
 
 from ._call import Call, Timing
 from ._clock import LOOK_SECONDS, Stopwatch
 from ._errors import Closed, Error, Unavailable
+from ._process import PerProcess
 from ._replicas import Replicas, Response
 
 # More requests wait for their turn, so that load causes no handshakes.
@@ -42,18 +42,20 @@ class Turns:
     """Limits the requests that are under way. A child process has turns of its own."""
 
     def __init__(self) -> None:
-        self._by_process: dict[int, SimpleQueue[None]] = {}
+        self._free = PerProcess(self._fill)
+
+    @staticmethod
+    def _fill() -> queue.SimpleQueue[None]:
+        free: queue.SimpleQueue[None] = queue.SimpleQueue()
+        for _ in range(_MOST_AT_ONCE):
+            free.put(None)
+        return free
 
     @contextmanager
     def one(self, timeout: float, is_over: Callable[[], bool] | None = None) -> Iterator[None]:
-        if (free := self._by_process.get(os.getpid())) is None:
-            free = SimpleQueue()
-            for _ in range(_MOST_AT_ONCE):
-                free.put(None)
-            free = self._by_process.setdefault(os.getpid(), free)
-        started = Stopwatch()
+        free, started = self._free.get(), Stopwatch()
         while True:
-            with suppress(Empty):
+            with suppress(queue.Empty):
                 free.get(timeout=min(timeout, LOOK_SECONDS) if is_over else timeout)
                 break
             if not is_over or is_over() or started.elapsed() >= timeout:
@@ -117,13 +119,14 @@ class Cell:
                 call = Call(self.replicas, method, path, body, headers, timing, has_ended)
                 needs_no_turn = timing.wait or timing.is_keep_alive or timing.at
                 with nullcontext() if needs_no_turn else self._turns.one(timing.timeout, is_over):
-                    return call.run()
-        except Unavailable:
-            if not is_closed():
-                raise
-        finally:
+                    response = call.run()
+                self.on_reached()
+                return response
+        except Error as error:
             if self.replicas.was_accepted:
                 self.on_reached()
+            if not (isinstance(error, Unavailable) and is_closed()):
+                raise
         raise Closed("closed", "this client is closed")
 
     def stop(self) -> None:

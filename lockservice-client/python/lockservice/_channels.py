@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import socket
-import threading
 import time
 from contextlib import ExitStack
 from dataclasses import dataclass, field
@@ -17,6 +16,7 @@ from ._channel import Channel, is_keep_alive
 from ._clock import Stopwatch
 from ._dialer import Dialer
 from ._loop import own_loop
+from ._process import start_thread
 from ._websocket import WebSocket, hang_up
 
 # After this time, TCP has lost a packet.
@@ -144,7 +144,7 @@ class Channels:
         opening = _Opening(self._token)
         self._race.append(opening)
         try:
-            threading.Thread(target=self._connect, args=(opening,), name="lockservice-connect", daemon=True).start()
+            start_thread("connect", self._connect, opening)
         except RuntimeError:
             # Some versions of Python start no thread while they exit.
             self._ended(opening, _AFTER_FAILURE_SECONDS)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import http.client
-import os
 import selectors
 import socket
 from collections import deque
@@ -14,6 +13,7 @@ from ._attempt import IDLE_SECONDS, Attempt, NotSent, Reply
 from ._clock import Stopwatch
 from ._dialer import Dialer
 from ._loop import Selector
+from ._process import Process, current_process
 
 # A body up to this size arrives in one piece.
 _SMALL_BYTES = 1_000
@@ -24,7 +24,7 @@ class Connections:
 
     def __init__(self, dialer: Dialer) -> None:
         self._dialer = dialer
-        self._idle: deque[tuple[http.client.HTTPConnection, Stopwatch, int]] = deque()
+        self._idle: deque[tuple[http.client.HTTPConnection, Stopwatch, Process]] = deque()
         self._is_closed = False
 
     def exchange(self, attempt: Attempt) -> Generator[None, None, Reply]:
@@ -78,7 +78,7 @@ class Connections:
         return Reply(reply.status, reply.headers, bytes(content))
 
     def _keep(self, connection: http.client.HTTPConnection) -> None:
-        self._idle.append((connection, Stopwatch(), os.getpid()))
+        self._idle.append((connection, Stopwatch(), current_process()))
         self.close_expired()
 
     def close_expired(self) -> None:
@@ -90,7 +90,7 @@ class Connections:
         with suppress(IndexError):
             while True:
                 connection, idle, process = self._idle.pop()
-                if process == os.getpid() and idle.elapsed() < idle_at_most:
+                if process.is_current() and idle.elapsed() < idle_at_most:
                     return connection
                 connection.close()
         return None

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import os
-import threading
 from contextlib import suppress
 from urllib.parse import quote
 
@@ -13,6 +11,7 @@ from ._clock import pause, spread
 from ._errors import Error
 from ._names import prepare
 from ._pace import LATE_SECONDS
+from ._process import PerProcess, start_thread
 from ._replica import Replica
 from ._spread import Spreader
 
@@ -32,16 +31,13 @@ class Discovery:
     def __init__(self, cell: Cell, learns: bool) -> None:
         self._learns = learns
         self._cell = cell
-        self._by_process: dict[int, threading.Thread] = {}
+        self._thread = PerProcess(lambda: start_thread("discovery", self._follow))
 
     def start(self) -> None:
         """Starts one thread in each process."""
-        if os.getpid() not in self._by_process:
-            thread = threading.Thread(target=self._follow, name="lockservice-discovery", daemon=True)
-            if self._by_process.setdefault(os.getpid(), thread) is thread:
-                # Some versions of Python start no thread while they exit.
-                with suppress(RuntimeError):
-                    thread.start()
+        # Some versions of Python start no thread while they exit.
+        with suppress(RuntimeError):
+            self._thread.get()
 
     def _is_over(self) -> bool:
         return self._cell.refuses_calls or self._cell.is_stopped

@@ -25,6 +25,7 @@ from ._errors import (
     advise,
     without_effect,
 )
+from ._process import start_thread
 from ._replicas import log
 from ._session import Block, Session, Sessions
 
@@ -267,5 +268,5 @@ async def in_thread(call: Callable[[], _T]) -> _T:
         except Exception as error:
             result.set_exception(error)
 
-    threading.Thread(target=run, name="lockservice-lock", daemon=True).start()
+    start_thread("lock", run)
     return await asyncio.wrap_future(result)

@@ -7,14 +7,13 @@ handler could wait for it.
 from __future__ import annotations
 
 import logging
-import os
 import selectors
 import socket
-import threading
 import time
 from collections import deque
 from collections.abc import Callable
-from contextlib import suppress
+
+from ._process import PerProcess, start_thread
 
 # A child process would share an epoll with its parent.
 Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
@@ -32,14 +31,16 @@ class Loop:
         self.settling: set[Callable[[], None]] = set()
         self._moved = time.monotonic()
         self._bell, self._ear = socket.socketpair()
-        self._bell.setblocking(False)
+        self._is_rung = False
         self.selector.register(self._ear, selectors.EVENT_READ, self)
-        threading.Thread(target=self._run, name="lockservice-channels", daemon=True).start()
+        start_thread("channels", self._run)
 
     def post(self, task: Callable[[], None]) -> None:
         """Any thread may call this."""
         self._tasks.append(task)
-        with suppress(BlockingIOError):
+        # After each system call, a thread waits for the interpreter's lock behind all busy threads.
+        if not self._is_rung:
+            self._is_rung = True
             self._bell.send(b"!")
 
     def is_stalled(self) -> bool:
@@ -48,12 +49,14 @@ class Loop:
 
     def transfer(self) -> None:
         self._ear.recv(4_096)
+        self.sweep()
+
+    def sweep(self) -> None:
+        """Runs the tasks. An exception from a signal handler can prevent `post` from ringing the bell."""
+        self._is_rung = False
         # Later tasks wait, so that new requests do not hold up the replies.
         for _ in range(len(self._tasks)):
             self._step(self._tasks.popleft())
-
-    def sweep(self) -> None:
-        pass
 
     def _run(self) -> None:
         swept = time.monotonic()
@@ -75,15 +78,5 @@ class Loop:
             logging.getLogger("lockservice").exception("a channel has failed; please report this")
 
 
-_loops: dict[int, Loop] = {}
-_starts: dict[int, threading.RLock] = {}
-
-
-def own_loop() -> Loop:
-    """Raises RuntimeError if Python starts no thread any more, and OSError if the process may open no more files."""
-    process = os.getpid()
-    if process not in _loops:
-        with _starts.setdefault(process, threading.RLock()):
-            if process not in _loops:
-                _loops[process] = Loop()
-    return _loops[process]
+# Raises RuntimeError if Python starts no thread any more, and OSError if the process may open no more files.
+own_loop = PerProcess(Loop).get

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import http.client
 import math
-import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import closing, suppress
@@ -15,6 +14,7 @@ from ._connections import Connections
 from ._dialer import Dialer
 from ._names import prepare
 from ._own_cell import OwnCell
+from ._process import start_thread
 from ._replica import Replica
 from ._settings import Address, Identity
 
@@ -63,7 +63,7 @@ class Members:
                 steps = self._check(address, listed, is_over)
                 # Some versions of Python start no thread while they exit.
                 with suppress(RuntimeError):
-                    threading.Thread(target=list, args=(steps,), name="lockservice-check", daemon=True).start()
+                    start_thread("check", list, steps)
 
     def _check(self, address: Address, listed: dict[Address, float], is_over: Callable[[], bool]) -> Iterator[None]:
         attempt = Attempt(Request("GET", "/health/live", None, {}), _CHECK_SECONDS, is_over)

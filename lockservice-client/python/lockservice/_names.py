@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+import queue
 import re
 import socket
-import threading
 from contextlib import suppress
-from queue import Empty, SimpleQueue
 
 from ._pace import LATE_SECONDS
+from ._process import start_thread
 
 _IP = re.compile(r"[0-9.]+|.*:.*")
 
@@ -22,7 +22,7 @@ def look_up(host: str) -> list[str]:
         return [host]
     if not _last.get(host):
         return _ask(host)
-    with suppress(Empty):
+    with suppress(queue.Empty):
         error = _ask_in_background(host).get(timeout=LATE_SECONDS)
         if isinstance(error, socket.gaierror) and error.errno == socket.EAI_NONAME:
             raise error
@@ -41,8 +41,8 @@ def _ask(host: str) -> list[str]:
     return found
 
 
-def _ask_in_background(host: str) -> SimpleQueue[Exception | None]:
-    ended: SimpleQueue[Exception | None] = SimpleQueue()
+def _ask_in_background(host: str) -> queue.SimpleQueue[Exception | None]:
+    ended: queue.SimpleQueue[Exception | None] = queue.SimpleQueue()
 
     def ask() -> None:
         try:
@@ -53,5 +53,5 @@ def _ask_in_background(host: str) -> SimpleQueue[Exception | None]:
 
     # Some versions of Python start no thread while they exit.
     with suppress(RuntimeError):
-        threading.Thread(target=ask, name="lockservice-lookup", daemon=True).start()
+        start_thread("lookup", ask)
     return ended

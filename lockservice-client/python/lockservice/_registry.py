@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 import math
-import os
-import threading
+import queue
 from contextlib import suppress
 from dataclasses import dataclass
-from queue import Empty, SimpleQueue
 from typing import Any
 
 from ._clock import LOOK_SECONDS, Stopwatch, backoff, pause
 from ._entry import Entry, Status, status_of
 from ._errors import Closed, Error, Unavailable
+from ._process import current_process, start_thread
 from ._replicas import log
 from ._session import Sessions
 
@@ -48,15 +47,15 @@ class Registration:
     def __init__(self, sessions: Sessions, service: str, instance: str, fields: dict[str, Any]) -> None:
         self._sessions = sessions
         self._entry = Entry(sessions, service, instance, fields, self._is_over)
-        self._process = os.getpid()
+        self._process = current_process()
         self._is_closed = False
-        self._reports: SimpleQueue[_Report] = SimpleQueue()
+        self._reports: queue.SimpleQueue[_Report] = queue.SimpleQueue()
         # Only the thread uses these: the reports that the cell does not have yet, and the last failure in the log.
         self._unanswered: list[_Report] = []
         self._logged = ""
         self._refusal: Error | None = None
         self._start()
-        threading.Thread(target=self._keep, name="lockservice-registration", daemon=True).start()
+        start_thread("registration", self._keep)
 
     def _start(self) -> None:
         self._sessions.check_open()
@@ -74,7 +73,7 @@ class Registration:
         log.warning("%s is not registered yet, and the client keeps trying in the background: %s", self._entry, why)
 
     def _is_over(self) -> bool:
-        return self._is_closed or self._sessions.is_closing() or self._process != os.getpid()
+        return self._is_closed or self._sessions.is_closing() or not self._process.is_current()
 
     def _keep(self) -> None:
         failures = 0 if self._entry.has_started else 1
@@ -96,7 +95,7 @@ class Registration:
         seconds = backoff(failures) if failures else min(self._sessions.lease, _CHECK_SECONDS)
         started, earlier = Stopwatch(), len(self._unanswered)
         while not self._is_over() and (left := seconds - started.elapsed()) > 0:
-            with suppress(Empty):
+            with suppress(queue.Empty):
                 self._unanswered.append(self._reports.get(timeout=min(left, LOOK_SECONDS)))
             if len(self._unanswered) > earlier or (not failures and self._entry.is_lost()):
                 break

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-import os
 import time
 from collections.abc import Callable
 from contextlib import suppress
@@ -15,6 +14,7 @@ from ._channels import Channels
 from ._clock import Stopwatch
 from ._connections import Connections
 from ._dialer import Dialer
+from ._process import PerProcess
 from ._settings import Address, Identity
 
 _LONGEST_SPACING_SECONDS = 10
@@ -30,29 +30,29 @@ class Replica:
         self.since_overtaken: Callable[[], float] = lambda: math.inf
         # It has got a hedge, and has served nothing since.
         self.is_hedged = False
-        self._uses_channel, self._timeout = uses_channel, timeout
-        self._by_process: dict[int, Channels] = {}
+        self._uses_channel = uses_channel
+        self._channels = PerProcess(partial(Channels, self.dialer, timeout))
         # The first replacement of a connection since it has served a call, and the last.
         self._first_replaced, self._last_replaced = 0.0, -math.inf
 
     def send_on_channel(self, attempt: Attempt) -> bool:
         """Returns False if plain HTTP must carry it."""
-        if self._uses_channel and os.getpid() not in self._by_process:
+        if self._uses_channel:
             with suppress(RuntimeError, OSError):
-                self._by_process.setdefault(os.getpid(), Channels(self.dialer, self._timeout))
-        channels = self._by_process.get(os.getpid())
+                self._channels.get()
+        channels = self._channels.existing()
         if not channels or channels.needs_http or not suits_channel(attempt.request):
             return False
         channels.loop.post(partial(channels.send, attempt))
         return True
 
     def leave_queue(self) -> None:
-        if channels := self._by_process.get(os.getpid()):
+        if channels := self._channels.existing():
             channels.loop.post(channels.leave_queue)
 
     def served(self, attempt: Attempt) -> None:
         self.silence, self.is_hedged, self._first_replaced = Stopwatch().elapsed, False, 0
-        if (channels := self._by_process.get(os.getpid())) and channels.needs_confirmation:
+        if (channels := self._channels.existing()) and channels.needs_confirmation:
             channels.loop.post(partial(channels.confirm, attempt.channel))
 
     def replace(self, silent: Attempt, addresses: int, least: float) -> None:
@@ -67,10 +67,10 @@ class Replica:
             self._last_replaced = now
             self.dialer.turn += 1
             self.connections.close_idle()
-            if channels := self._by_process.get(os.getpid()):
+            if channels := self._channels.existing():
                 channels.loop.post(partial(channels.replace, silent.channel))
 
     def close(self) -> None:
         self.connections.close()
-        if channels := self._by_process.get(os.getpid()):
+        if channels := self._channels.existing():
             channels.loop.post(channels.close)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import atexit
 import math
-import os
 import re
 import socket
 import threading
@@ -19,6 +18,7 @@ from ._call import Timing
 from ._cell import BRIEF_SECONDS, Cell, Turns
 from ._clock import LOOK_SECONDS, Stopwatch, backoff, pause, spread
 from ._errors import Closed, Error, OutcomeUnknown, SessionExpired, Unavailable, without_effect
+from ._process import PerProcess, current_process, start_thread
 from ._replicas import Response, log
 from ._starts import Starts
 
@@ -40,7 +40,7 @@ _GRACE_SECONDS = 45
 _JSON = {"Content-Type": "application/json"}
 
 # The sessions of all clients that the cell may still have.
-_open: set[Session] = set()
+_open: PerProcess[set[Session]] = PerProcess(set)
 
 # The sessions of the blocks around the running code. Tasks and `asyncio.to_thread` inherit them.
 _enclosing: ContextVar[tuple[Session, ...]] = ContextVar("lockservice", default=())
@@ -66,8 +66,8 @@ class Sessions:
         self._closing: Stopwatch | None = None
         self._name = name
         self.lease = lease
-        # For each process, the sessions outside a queue whose keep-alive waits at the cell.
-        self.waiting: dict[int, set[Session]] = {}
+        # The sessions outside a queue whose keep-alive waits at the cell.
+        self.waiting: PerProcess[set[Session]] = PerProcess(set)
         # Keep-alives never wait behind calls.
         self.turns = Turns()
         self._warned = threading.Lock()
@@ -122,7 +122,7 @@ class Sessions:
         try:
             return self.cell.request(method.upper(), path, body, headers, Timing(self.cell.timeout, wait))
         except Error as error:
-            for each in list(_open) if error.code == "sequencer-invalid" else ():
+            for each in list(_open.get()) if error.code == "sequencer-invalid" else ():
                 each._is_told |= each._sequencer in headers.values()
             raise
 
@@ -131,7 +131,7 @@ class Sessions:
         return any(each._block and each._block.excludes(inner) and not each._is_over for each in self._own())
 
     def _own(self) -> list[Session]:
-        return [each for each in list(_open) if each._client is self and each._process == os.getpid()]
+        return [each for each in list(_open.get()) if each._client is self]
 
     def close(self) -> None:
         """Each caller takes all steps itself. A signal handler must not wait for a close that it has interrupted."""
@@ -141,7 +141,7 @@ class Sessions:
             return
         # The caller's own work can end only after this call. If Python starts no thread any more, the exit finishes.
         with suppress(RuntimeError):
-            threading.Thread(target=self._finish, args=(started,), name="lockservice-close", daemon=True).start()
+            start_thread("close", self._finish, started)
 
     def _tell(self) -> Stopwatch:
         """Tells the holders, and ends the waits and registrations. Returns the time since the first close."""
@@ -178,7 +178,7 @@ class Sessions:
 
 @atexit.register
 def _close_all() -> None:
-    own = [each for each in list(_open) if each._process == os.getpid()]
+    own = list(_open.get())
     for each in own:
         if (worker := each._worker) and (worker is threading.current_thread() or not worker.is_alive()):
             each._worker = None
@@ -197,7 +197,7 @@ class Session:
         self._cell = client.cell
         self._lease: float = opened["leaseMs"] / 1000
         self._trusted = (sent, self._trust(opened["leaseMs"]))
-        self._process = os.getpid()
+        self._process = current_process()
         self._changed = threading.Condition()
         # Until a program relies on the lease, the session outlasts any outage that the cell forgives.
         self._is_relied_on = False
@@ -222,8 +222,8 @@ class Session:
         self._was_granted = False
         self._closing = threading.Lock()
         self._deleted = threading.Event()
-        _open.add(self)
-        threading.Thread(target=self._keep_alive, name="lockservice-keep-alive", daemon=True).start()
+        _open.get().add(self)
+        start_thread("keep-alive", self._keep_alive)
 
     def _trust(self, lease_ms: int) -> float:
         """How much of a lease a program may use. The margin leaves it time to stop."""
@@ -264,7 +264,7 @@ class Session:
     def _left(self) -> float:
         sent, seconds = self._trusted
         left = seconds - sent.elapsed()
-        if self._process != os.getpid():
+        if not self._process.is_current():
             self._is_over = True
         elif left <= 0 and self._is_relied_on:
             self._end("the client could not renew its lease in time")
@@ -315,7 +315,7 @@ class Session:
         return self._left() - self._cell.replicas.round_trip - self._lease / 2
 
     def _keep_alive(self) -> None:
-        ack, failures, waiting = 0, 0, self._client.waiting.setdefault(self._process, set())
+        ack, failures, waiting = 0, 0, self._client.waiting.get()
         while not self._is_over and not self._cell.refuses_calls:
             spare = self._spare()
             wait = min(self._lease / 4, _LONGEST_WAIT_SECONDS) if spare > 0 and not failures else 0
@@ -351,7 +351,7 @@ class Session:
             self._renewed(kept, answered[0])
             if kept["events"]:
                 ack = kept["events"][-1]["seq"]
-            else:
+            elif sent.elapsed() < 0.05:
                 # A cell that does not hold keep-alives back must not get a flood of them.
                 time.sleep(0.05)
 
@@ -376,7 +376,7 @@ class Session:
         self._notify()
 
     def _notify(self) -> None:
-        if self._process == os.getpid():
+        if self._process.is_current():
             with self._changed:
                 self._changed.notify_all()
 
@@ -388,11 +388,11 @@ class Session:
         self._left()
         self._end()
         self._worker = None
-        if self._process != os.getpid():
+        if not self._process.is_current():
             return
         if self._closing.acquire(blocking=False):
             try:
-                threading.Thread(target=self._delete, args=(_GRACE_SECONDS + self._lease,), daemon=True).start()
+                start_thread("release", self._delete, _GRACE_SECONDS + self._lease)
             except RuntimeError:
                 # Some versions of Python start no thread while they exit.
                 self._delete(0)
@@ -410,7 +410,7 @@ class Session:
                     break
                 log.warning("session %s is not closed yet, so the client tries again: %s", self.id, error)
                 pause(backoff(6), lambda: self._cell.is_stopped)
-        _open.discard(self)
+        _open.get().discard(self)
         self._deleted.set()
 
     def __enter__(self) -> Session:

@@ -11,6 +11,8 @@ from copy import copy
 from pathlib import Path
 from typing import NamedTuple, Optional, Union
 
+from ._process import Process, current_process
+
 FileName = Optional[Union[str, "os.PathLike[str]"]]
 
 _DEFAULT_CELL = "127.0.0.1:7301,127.0.0.1:7302,127.0.0.1:7303"
@@ -77,7 +79,7 @@ class Identity:
         self._key = key or (certificate and Path(certificate).with_suffix(".key"))
         if not token and not token_file:
             token, token_file = _variable("BEARER_TOKEN"), _variable("BEARER_TOKEN_FILE")
-        self._tls: tuple[ssl.SSLContext, list[bytes]] | None = None
+        self._tls: tuple[ssl.SSLContext, list[bytes], Process] | None = None
         self._token_file = token_file
         self._token = self._read_token() if token_file else token and _checked(token, "the token")
 
@@ -105,7 +107,8 @@ class Identity:
         with suppress(OSError):
             names = (self._authority, self._certificate, self._certificate and self._key)
             contents = [Path(each).read_bytes() for each in names if each]
-        if last and last[1] == contents:
+        # gevent may patch `ssl` after a fork. The sockets of an earlier context would then block all greenlets.
+        if last and last[1] == contents and last[2].is_current():
             return last[0]
         try:
             context = ssl.create_default_context(cafile=self._authority and os.fspath(self._authority))
@@ -118,7 +121,7 @@ class Identity:
                 # The files may not match while somebody replaces them.
                 return last[0]
             raise OSError(f"cannot use {files}; give readable PEM files without a password: {error}") from error
-        self._tls = (context, contents)
+        self._tls = (context, contents, current_process())
         return context
 
 

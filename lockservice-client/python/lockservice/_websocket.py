@@ -30,6 +30,7 @@ class WebSocket:
         self.unsent = bytearray()
         self._unread = bytearray()
         self._message = b""
+        self._masks = bytearray()
 
     def upgrade(self, host: str, token: str | None) -> int:
         """Returns 101 if the other side agrees, and else the status of its refusal."""
@@ -49,7 +50,10 @@ class WebSocket:
 
     def send(self, payload: bytes, kind: int = _TEXT) -> None:
         """The next `flush` writes it."""
-        length, mask = len(payload), os.urandom(4)
+        # Each system call makes this thread wait for the interpreter's lock, so one call draws many masks.
+        self._masks = self._masks or bytearray(os.urandom(4_096))
+        length, mask = len(payload), self._masks[:4]
+        del self._masks[:4]
         size = [_MASK_BIT | length] if length < _LONG_LENGTH else [_MASK_BIT | _LONG_LENGTH, *divmod(length, 256)]
         # A loop over the bytes would be many times slower than one long number.
         masked = int.from_bytes(payload, "big") ^ int.from_bytes((mask * (length // 4 + 1))[:length], "big")

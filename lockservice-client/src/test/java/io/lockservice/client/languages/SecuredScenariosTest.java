@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Needs;
 import java.io.IOException;
@@ -207,6 +208,17 @@ class SecuredScenariosTest {
             })
     void theTestsOfALanguagePass(String command) throws Exception {
         Language.shell(Path.of("."), secured.asOperator(), command);
+    }
+
+    @Test
+    @Tag("clients")
+    void thePythonClientWorksInServersThatFork() throws Exception {
+        // Debian installs these servers for its own Python.
+        String command = "/usr/bin/python3 -m unittest tests.test_servers";
+        Language.shell(Path.of("python"), secured.asOperator(), command + ".ServersTest");
+        try (LockServiceCell plain = LockServiceCell.builder().replicas(1).start()) {
+            Language.shell(Path.of("python"), Map.of("LOCKSERVICE_CELL", plain.urls()[0]), command);
+        }
     }
 
     private static List<String> blocks(Language language, String kind) throws IOException {
