@@ -46,6 +46,10 @@ class Replica:
         channels.loop.post(partial(channels.send, attempt))
         return True
 
+    def has_channel(self) -> bool:
+        channels = self._channels.existing()
+        return bool(channels and not channels.needs_http)
+
     def leave_queue(self) -> None:
         if channels := self._channels.existing():
             channels.loop.post(channels.leave_queue)

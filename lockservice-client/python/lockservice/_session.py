@@ -328,7 +328,9 @@ class Session:
             answered: list[Stopwatch] = []
             timing = Timing(self._lease, wait, is_poll=wait > 0, is_keep_alive=True, ack=ack, on_answer=answered.append)
             try:
-                with nullcontext() if wait else self._client.turns.one(self._lease):
+                # Only plain HTTP needs a connection for each request.
+                needs_turn = not wait and not self._cell.replicas.current.has_channel()
+                with self._client.turns.one(self._lease) if needs_turn else nullcontext():
                     path, sent = f"/v1/sessions/{self.id}/keepalive", Stopwatch()
                     kept = self._cell.request("POST", path, None, _JSON, timing, lambda: self._is_over).json()
             except SessionExpired:
