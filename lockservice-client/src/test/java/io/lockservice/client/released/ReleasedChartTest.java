@@ -32,6 +32,10 @@ class ReleasedChartTest {
             + "observers.dnsService.type=LoadBalancer,observers.dnsService.loadBalancerSourceRanges={10.1.0.0/16},"
             + "dns.service.type=LoadBalancer,dns.service.loadBalancerSourceRanges={10.1.0.0/16}";
 
+    /** The chart refuses these together with {@code dns.enabled=false}, so they are not part of {@link #FEATURES}. */
+    private static final String FALLBACK = ",config.dns.staleTtlMs=1000,dns.fallback.enabled=true,"
+            + "dns.fallback.service.type=LoadBalancer,dns.fallback.service.loadBalancerSourceRanges={10.1.0.0/16}";
+
     static List<ReleasedSources> releases() {
         return ReleasedSources.all();
     }
@@ -90,10 +94,11 @@ class ReleasedChartTest {
                 continue;
             }
             // Beside an issuer, the secret has another meaning.
-            boolean isAlone = name.equals("tls.secret");
+            String others =
+                    name.equals("tls.secret") ? "" : name.startsWith("dns.fallback.") ? FEATURES + FALLBACK : FEATURES;
             String change = name + sample(name, value.getValue());
-            if (render(chart, isAlone ? change : FEATURES + "," + change)
-                    .equals(isAlone ? render(chart, "") : unchanged)) {
+            if (render(chart, others.isEmpty() ? change : others + "," + change)
+                    .equals(others.equals(FEATURES) ? unchanged : render(chart, others))) {
                 ignored.add(change);
             }
         }
@@ -108,10 +113,13 @@ class ReleasedChartTest {
                     : "=" + schema.get("enum").get(1).asText();
         }
         return switch (schema.path("type").asText()) {
-            case "boolean" -> "=" + name.matches("maintenance|tokens.serviceAccounts");
+            case "boolean" -> "=" + name.matches("fullNames|maintenance|tokens.serviceAccounts");
             case "integer" -> "=" + (schema.path("minimum").asLong() + 1);
             case "object" -> ".sample=other";
-            case "array" -> schema.at("/items/type").asText().equals("object") ? "[0].key=other" : "={10.0.0.0/8}";
+            case "array" ->
+                schema.at("/items/type").asText().equals("object")
+                        ? "[0]." + schema.at("/items/required/0").asText("key") + "=other"
+                        : "={10.0.0.0/8}";
             default -> name.endsWith("size") ? "=7Gi" : "=other";
         };
     }
