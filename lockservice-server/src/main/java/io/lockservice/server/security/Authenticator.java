@@ -37,6 +37,7 @@ public final class Authenticator {
     public static final Authenticator EVERYBODY =
             new Authenticator(Security.DEFAULT, ZooKeeperLogins.DEFAULT, false, null, null, null, List.of());
 
+    private static final System.Logger LOG = System.getLogger(Authenticator.class.getName());
     private static final String SCHEME = "Bearer ";
 
     /** The attribute of a TLS session that has the identity in its certificate, so that it is read only once. */
@@ -77,7 +78,14 @@ public final class Authenticator {
         @Nullable
         Watched<Tokens> tokens = rules.tokens() == null
                 ? null
-                : new ConfiguredFile(rules.tokens(), "security.tokens").watch(Tokens::parse, changed -> {});
+                : new ConfiguredFile(rules.tokens(), "security.tokens").watch(Tokens::parse, changed -> {
+                    if (changed.all().isEmpty()) {
+                        LOG.log(
+                                System.Logger.Level.WARNING,
+                                "{0} has no tokens anymore, so this replica rejects all static tokens",
+                                rules.tokens());
+                    }
+                });
         return new Authenticator(
                 rules,
                 config.zooKeeperLogins(),
@@ -252,11 +260,11 @@ public final class Authenticator {
                 : tokens.value().all().stream().map(StaticToken::principal).toList();
     }
 
-    /** Whether the credentials of {@code identity} are still valid. They can expire, tokens and keys can be deleted, and certificates revoked. */
+    /** Whether the credentials of {@code identity} are still valid. They can expire, tokens can be deleted or reassigned, keys deleted, and certificates revoked. */
     public boolean accept(Identity identity, long unixMs) {
         boolean isKnown = true;
         if (identity.credentials() == Credentials.TOKEN) {
-            isKnown = tokens != null && tokens.value().stillHas(identity.checkedWith());
+            isKnown = tokens != null && tokens.value().stillHas(identity.principal(), identity.checkedWith());
         } else if (identity.credentials() == Credentials.JWT) {
             isKnown = jwts != null && jwts.isCurrent(identity.checkedWith());
         } else if (identity.credentials() == Credentials.CERTIFICATE) {

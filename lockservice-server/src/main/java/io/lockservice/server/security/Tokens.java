@@ -5,17 +5,21 @@ import io.lockservice.text.SavedText;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The static tokens of a cell. Immutable. */
-record Tokens(List<StaticToken> all, Set<String> hashes) {
+/** The static tokens of a cell, and the principal of each hash. If several lines have one hash, the last line counts. Immutable. */
+record Tokens(List<StaticToken> all, Map<String, String> principals) {
     static Tokens parse(byte[] file) {
         // A file that was put together from several has their byte-order marks and their kinds of line ends.
         String text = SavedText.decode(file).replace("\ufeff", "").replaceAll("\r\n?", "\n");
         List<StaticToken> all = List.copyOf(StaticToken.parse(text));
-        return new Tokens(all, all.stream().map(StaticToken::hash).collect(Collectors.toUnmodifiableSet()));
+        return new Tokens(
+                all,
+                all.stream()
+                        .collect(Collectors.toUnmodifiableMap(
+                                StaticToken::hash, StaticToken::principal, (earlier, later) -> later)));
     }
 
     /** The line for the token with this hash, or null. Takes the same time for each token. */
@@ -32,11 +36,11 @@ record Tokens(List<StaticToken> all, Set<String> hashes) {
     }
 
     /**
-     * Whether a token that {@link #find} has found is still listed. Each channel and each waiting request asks this every second. Its
+     * Whether a token that {@link #find} has found is still listed for the same principal. Each channel and each waiting request asks this every second. Its
      * caller has the token already, so the time that this takes tells it nothing.
      */
-    boolean stillHas(String hash) {
-        return hashes.contains(hash);
+    boolean stillHas(String principal, String hash) {
+        return principal.equals(principals.get(hash));
     }
 
     boolean hasOneFor(String principal) {

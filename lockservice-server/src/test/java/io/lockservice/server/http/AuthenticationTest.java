@@ -37,6 +37,7 @@ import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +45,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -226,6 +230,37 @@ final class AuthenticationTest {
             callers.refresh();
             assertEquals(200, server.get("/v1/whoami", BOB).status(), "the former content stays in use");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTokenThatIsReassignedLosesItsFormerIdentity(boolean keepsOldLine) throws IOException {
+        Authenticator callers = callers(false);
+        Identity before = Objects.requireNonNull(callers.identify("Bearer token-of-alice", null));
+        assertTrue(callers.accept(before, 0));
+        String oldLine =
+                keepsOldLine ? StaticToken.of("alice", "token-of-alice").line() + "\n" : "";
+        Files.writeString(
+                tokens, oldLine + StaticToken.of("app", "token-of-alice").line());
+        callers.refresh();
+        assertFalse(callers.accept(before, 0));
+        assertTrue(callers.accept(Objects.requireNonNull(callers.identify("Bearer token-of-alice", null)), 0));
+    }
+
+    @Test
+    void aFileThatHasLostAllItsTokensLogsAWarning() throws IOException {
+        Authenticator callers = callers(false);
+        List<LogRecord> logged = new ArrayList<>();
+        Logger log = Logger.getLogger(Authenticator.class.getName());
+        log.setFilter(logged::add);
+        try {
+            Files.writeString(tokens, "");
+            assertEquals(List.of(), callers.reload());
+        } finally {
+            log.setFilter(null);
+        }
+        assertEquals(
+                List.of(Level.WARNING), logged.stream().map(LogRecord::getLevel).toList());
     }
 
     @Test
