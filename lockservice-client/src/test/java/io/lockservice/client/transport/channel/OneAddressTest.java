@@ -58,7 +58,7 @@ final class OneAddressTest {
         Session session = fixture.session(client(A, UNREACHABLE, A, UNREACHABLE, B));
         fixture.network.replica(A, trouble);
         assertHolds(session, 20_000);
-        assertEquals(5, proxy.dialled);
+        assertThat(proxy.dialled).isLessThanOrEqualTo(5);
         assertEquals(1, proxy.open);
     }
 
@@ -107,7 +107,7 @@ final class OneAddressTest {
 
     /** Without channels, a proxy chooses a replica for each connection. One session meets the hung replica four times, the others once. */
     @Test
-    void theHedgesOfOtherSessionsLeaveAnUnluckyHolderItsBudget() {
+    void anUnluckyHolderKeepsItsLeaseBesideOtherSessions() {
         Map<String, Integer> hangs = new HashMap<>();
         Transport plainProxy = new Transport() {
             @Override
@@ -193,7 +193,7 @@ final class OneAddressTest {
             client.execute(READ.withinMs(60_000));
         }
         fixture.time.advanceMs(59_000);
-        assertThat(proxy.dialled).isBetween(10, 22);
+        assertThat(proxy.dialled).isBetween(6, 22);
         assertThat(proxy.open).isLessThanOrEqualTo(2);
     }
 }

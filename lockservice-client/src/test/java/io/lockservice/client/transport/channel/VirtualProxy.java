@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One address in front of the replicas of a {@link ScriptedNetwork}. Each channel stays with the replica whose turn it was. */
@@ -22,7 +23,7 @@ final class VirtualProxy implements Dialer {
     /** A replica to which no connection opens. */
     static final String UNREACHABLE = "http://gone:1";
 
-    /** The replicas of the next channels. The last one gets all further channels. */
+    /** The replicas of the next channels. The last one gets all further channels. If there is none, each address is a replica. */
     final Deque<String> turns = new ArrayDeque<>();
 
     int dialled;
@@ -39,7 +40,8 @@ final class VirtualProxy implements Dialer {
     @Override
     public void dial(Address address, @Nullable String authorization, Wire.Listener listener) {
         dialled++;
-        String replica = turns.size() > 1 ? turns.remove() : turns.element();
+        String replica =
+                turns.size() > 1 ? turns.remove() : Objects.requireNonNullElse(turns.peek(), address.toString());
         if (!replica.equals(UNREACHABLE)) {
             machine.after(openingMs, new Line(Address.parse(replica), listener)::begin);
         }
