@@ -190,8 +190,8 @@ public final class ClientOptions {
      * replica is still accepted. A lock request gets its wait time on top of this timeout, and a request with a large body gets extra time
      * for the upload.
      *
-     * <p>If a replica has stopped answering all calls, the client asks another sooner: after 300 ms or twice the recent response time,
-     * whichever is longer. If many calls are late, the client asks another replica for only a few of them, and the others wait longer.
+     * <p>If a replica has stopped responding to all calls, the client probes another replica sooner: after 300 ms or twice the recent
+     * response time, whichever is longer. It sends only one call as the probe, and the other calls follow if that call succeeds.
      */
     public ClientOptions attemptTimeoutMs(long value) {
         attemptTimeoutMs = requirePositive(value, "attemptTimeoutMs");

@@ -73,6 +73,30 @@ final class OverloadTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"503, overloaded", "429, rate-limited", "503, timed-out"})
+    void rejectedCallsMakeOneLastAttemptBeforeTheirDeadline(int status, String code) {
+        fixture.network.proxy(call -> refusal(status, code));
+        burst(100);
+        fixture.time.advanceMs(9_500);
+        int earlier = attempts();
+        assertThat(earlier).isLessThanOrEqualTo(350);
+        fixture.time.advanceMs(500);
+        assertThat(attempts() - earlier).isBetween(100, 130);
+        assertThat(reads).allMatch(Future::failed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"REFUSING", "LEADERLESS", "OVERLOADED"})
+    void theLastAttemptSucceedsIfTheCellHasJustRecovered(ReplicaMode failure) {
+        fixture.network.all(failure);
+        burst(100);
+        fixture.time.advanceMs(9_400);
+        fixture.network.all(ReplicaMode.UP);
+        fixture.time.advanceMs(600);
+        assertThat(reads).allMatch(Future::succeeded);
+    }
+
+    @ParameterizedTest
     @CsvSource({"503, overloaded", "429, rate-limited"})
     void aBurstUsesAllTheRoomThatTheCellHas(int status, String code) {
         AtomicInteger room = new AtomicInteger(400);
@@ -87,7 +111,7 @@ final class OverloadTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"REFUSING", "LEADERLESS", "CROWDED"})
-    void leavingAReplicaThatCannotServeIsFree(ReplicaMode trouble) {
+    void leavingAReplicaThatCannotServeNeedsNoPause(ReplicaMode trouble) {
         fixture.network.replica(ClientFixture.A, trouble);
         burst(100);
         fixture.time.advanceMs(10);

@@ -9,7 +9,6 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.credentials.TlsFailure;
-import io.lockservice.client.engine.OpenAttempts.Attempt;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.client.internal.libraries.LibraryException;
@@ -21,12 +20,16 @@ import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only an answer from the cell is final, see {@link Verdict} and {@link OwnCell}. After any other outcome the operation is retried at another
  * replica: at once until every replica was tried, then after growing pauses, until the deadline. Time during which the machine
- * was suspended counts towards the deadline. A late attempt stays open while the next replica is asked, see {@link OpenAttempts}.
- * Such a hedge draws on the {@link Budget}, and so does a repeat after the cell was too busy.
+ * was suspended counts towards the deadline. A late attempt stays open, and the {@link FailureDetector} decides whether the
+ * operation is sent again.
  *
  * <p>A 401 is final only when every replica was asked, because a new token reaches one before the others. If the client gets new
  * tokens and was accepted before, it goes on until the deadline, each time with its latest token.
@@ -55,36 +58,43 @@ public final class Attempts {
     private static final long UNTRUSTED_MS = 1_000;
 
     private static final int ACCEPTED = 202;
+    private static final int MAX_OPEN_ATTEMPTS = 5;
+    private static final int MAX_DOUBLINGS = 10;
+
+    /** How often an operation that is late or backs off checks whether it may be sent again. */
+    private static final long CHECK_MS = 100;
 
     private final Failover failover;
-    private final Operation operation;
+    private final Loop loop;
+    private final FailureDetector detector;
     private final @Nullable String key;
     private final Map<String, String> headers;
     private final Promise<Failover.Answered> promise = Promise.promise();
     private final Consumer<Response> interim;
-    private final OpenAttempts open;
+    private final List<Attempt> open = new ArrayList<>(1);
+    private final Set<Address> askedInRound = new HashSet<>();
     private final Set<Address> untrusted = new HashSet<>();
-
-    /** The addresses that have said that they know no leader, and may have other replicas behind them. */
-    private final Set<Address> leaderless = new HashSet<>();
-
     private final Backoff pauses;
     private final String firstCellId;
     private final long startNanos;
     private final long firstSentNanos;
     private final long deadlineNanos;
+    private Operation operation;
+
+    /** What is sent if an attempt is late, or its replica is left. Null if the operation ends then. */
+    private @Nullable Operation resent;
+
     private Consumer<Failover.Answered> furtherAnswers = answered -> {};
     private @Nullable Attempt latest;
     private int tried;
+    private int rounds;
+    private boolean isLastAttempt;
+    private long pauseEndNanos;
 
     /** Whether an attempt that is no longer open may have been executed. */
     private boolean mayBeDone;
 
     private boolean isKeySpent;
-    private boolean hasEndedLate;
-
-    /** Null unless a further attempt waits for the budget. */
-    private Budget.@Nullable Claim claim;
 
     /** Why a replica has got no answer from a leader. That tells more than the silence of the replicas that are down. */
     private String unanswered = "unreachable";
@@ -95,11 +105,10 @@ public final class Attempts {
     /** How the operation ends unless an open attempt brings a final answer. Null while further attempts may be sent. */
     private @Nullable Runnable ending;
 
-    /** The latest 401, unless a replica has accepted the client since. */
-    private @Nullable RefusedIdentity refusedIdentity;
+    /** The latest 401, unless a replica has accepted the client since. The first 401 begins {@link #identityRound}. */
+    private @Nullable LockServiceException refusedIdentity;
 
-    /** {@code asked} are the replicas that were asked since the first 401. */
-    private record RefusedIdentity(LockServiceException refusal, Set<Address> asked) {}
+    private int identityRound;
 
     Attempts(
             Failover failover,
@@ -108,29 +117,31 @@ public final class Attempts {
             Map<String, String> headers,
             long deadlineNanos,
             @Nullable Consumer<Response> interim) {
+        this.failover = failover;
+        this.loop = failover.loop();
         this.interim = interim == null
                 ? reply -> {}
-                : reply -> failover.loop().answer(() -> {
-                    if (!hasEndedLate) {
+                : reply -> loop.answer(() -> {
+                    if (!promise.future().failed()) {
                         interim.accept(reply);
                     }
                 });
-        this.open = new OpenAttempts(failover, operation);
-        this.failover = failover;
+        this.detector = failover.detector();
         this.operation = operation;
+        this.resent = operation.timing().once() ? null : operation;
         this.key = key;
         this.headers = headers;
         this.pauses = failover.pauses(operation);
         this.firstCellId = failover.cellId();
-        this.startNanos = failover.loop().elapsedNanos();
+        this.startNanos = loop.elapsedNanos();
         Long earlierNanos = operation.timing().firstSentNanos();
         this.firstSentNanos = earlierNanos == null ? startNanos : earlierNanos;
         this.mayBeDone = earlierNanos != null;
         this.deadlineNanos = deadlineNanos;
         promise.future().onComplete(result -> {
             stopTimer();
-            if (interim != null && result.failed() && !hasEndedLate) {
-                open.abandon();
+            if (interim != null && result.failed()) {
+                List.copyOf(open).forEach(Attempt::abandon);
             }
         });
     }
@@ -186,60 +197,60 @@ public final class Attempts {
         }
     }
 
-    /** Whether an operation without retries has ended because its answer was late. Its attempt is still open. */
-    boolean hasEndedLate() {
-        return hasEndedLate;
-    }
-
-    /** {@code taker} gets the successful answers that arrive after the operation has ended. */
-    void furtherAnswersTo(Consumer<Failover.Answered> taker) {
+    /**
+     * For a long poll without retries: {@code immediate} takes its place if the poll is late or moves. {@code taker} gets the successful
+     * responses that arrive after the operation has ended.
+     */
+    void resendAs(Operation immediate, Consumer<Failover.Answered> taker) {
+        resent = immediate;
         furtherAnswers = taker;
     }
 
-    /** Another replica has answered while this one was silent, so an attempt that waits there goes elsewhere. */
-    void leave(Address silent) {
-        if (promise.future().isComplete() || ending != null || !isWaitingForLatest() || !open.waitsFor(silent)) {
+    /** See {@link Failover#leave}. */
+    void follow(Address next, Predicate<Attempt> follows) {
+        if (ending != null || latest == null || !open.contains(latest) || !follows.test(latest)) {
             return;
         }
-        if (!operation.timing().once()) {
-            send();
+        if (resent != null) {
+            send(next);
         } else if (operation.timing().waitMs() > 0) {
-            timedOut();
+            lastFailure = new TimeoutException(latest.address + " did not answer before " + next + " did");
+            giveUp();
         }
     }
 
-    /** False during the pause after a failure. */
-    private boolean isWaitingForLatest() {
-        return !open.isEmpty() && open.latest().equals(latest);
-    }
-
-    /** Runs {@code retry} after the pause that is due, or ends the operation. */
-    private void next(long atLeastMs, Runnable retry) {
-        long nowNanos = failover.loop().elapsedNanos();
-        long leftMs = leftMs(nowNanos);
+    /** Retries after the pause that is due, or ends the operation. */
+    private void next(Attempt attempt, long atLeastMs) {
         int beyondFirstRound = tried - failover.endpoints().size() + 1;
         if (beyondFirstRound > 0 && open.isEmpty()) {
             failover.retries().metOutage(lastFailure);
         }
-        Endpoints.Choice soonest = failover.endpoints().choose(nowNanos, open.taken());
-        long pauseMs = Math.max(soonest == null ? 0 : soonest.waitMs(), pauses.delayMs(Math.max(0, beyondFirstRound)));
+        long pauseMs = Math.max(failover.endpoints().waitMs(), pauses.delayMs(beyondFirstRound));
         pauseMs = Math.max(atLeastMs, failover.cell().pauseMs(pauses.cap(pauseMs)));
-        boolean isTooLate = atLeastMs > 0 && isDoneOnce() && !isInDoubt() && leftMs / 2 < SHORTEST_WRITE_MS;
-        if (leftMs <= LAST_MOMENT_MS || operation.timing().once() || isRefusedByAll()) {
+        if (leftMs() <= LAST_MOMENT_MS || operation.timing().once() || isRefusedByAll()) {
             endWith(this::giveUp);
-        } else if (unasked() != null) {
+        } else if (hasUnasked()) {
             send();
-        } else if (!untrusted.isEmpty() && failover.endpoints().otherThan(untrusted) == null) {
+        } else if (!untrusted.isEmpty() && !failover.endpoints().hasOtherThan(untrusted)) {
             // The client is set up wrongly, so waiting does not help.
-            after(UNTRUSTED_MS - TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos), this::giveUp);
-        } else if (isTooLate) {
-            // A caller that tries again at once must still have paused.
-            after(pauseMs, this::giveUp);
-        } else if (pauseMs > 0) {
-            // Wait at most half of the time left, so that there is always a last attempt before the deadline.
-            after(Math.min(pauseMs, leftMs / 2), retry);
+            after(UNTRUSTED_MS - TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - startNanos), this::giveUp);
         } else {
-            retry.run();
+            pause(attempt, pauseMs, atLeastMs > 0);
+        }
+    }
+
+    /** If the pause does not fit, the operation makes one last attempt, just in time for its response. */
+    private void pause(Attempt failed, long pauseMs, boolean wasRejected) {
+        long leftMs = leftMs();
+        long spareMs = leftMs - Math.min(detector.lateMs(failed), leftMs / 2);
+        if (pauseMs <= 0) {
+            retry(failed);
+        } else if (isLastAttempt || (wasRejected && isDoneOnce() && !isInDoubt() && leftMs / 2 < SHORTEST_WRITE_MS)) {
+            // A caller that tries again at once must still have paused.
+            after(leftMs, this::giveUp);
+        } else {
+            isLastAttempt = pauseMs > spareMs;
+            after(Math.min(pauseMs, spareMs), () -> retry(failed));
         }
     }
 
@@ -249,17 +260,19 @@ public final class Attempts {
             end.run();
         } else if (ending == null) {
             ending = end;
-            after(Math.max(open.overdueMs(), failover.connectMs()), end);
+            after(Math.max(detector.overdueMs(open.get(0)), failover.connectMs()), end);
         }
     }
 
     private boolean isRefusedByAll() {
-        return refusedIdentity != null && unasked() == null && !waitsForIdentity();
+        return refusedIdentity != null && !hasUnasked() && !waitsForIdentity();
     }
 
-    /** The next replica to ask after a 401; null if there was none, or if all were asked. */
-    private @Nullable Address unasked() {
-        return refusedIdentity == null ? null : failover.endpoints().otherThan(refusedIdentity.asked());
+    /** Whether a replica has not been asked since the first 401. */
+    private boolean hasUnasked() {
+        return refusedIdentity != null
+                && rounds == identityRound
+                && failover.endpoints().hasOtherThan(askedInRound);
     }
 
     /** A caller that repeats a write to learn its outcome would only ask again, without a pause. */
@@ -267,17 +280,25 @@ public final class Attempts {
         return failover.retries().expectsToken() || operation.timing().firstSentNanos() != null;
     }
 
-    private void send() {
-        send(false);
+    /** Sends the next attempt. */
+    void send() {
+        send(nextAddress());
     }
 
-    /** Sends the next attempt. */
-    void send(boolean isHedge) {
+    /** Each replica is asked once in a round. */
+    private Address nextAddress() {
+        if (!failover.endpoints().hasOtherThan(askedInRound)) {
+            askedInRound.clear();
+            rounds++;
+        }
+        return failover.endpoints().best(askedInRound);
+    }
+
+    private void send(Address address) {
         if (promise.future().isComplete()) {
             return;
         }
-        long sentNanos = failover.loop().elapsedNanos();
-        long leftMs = leftMs(sentNanos);
+        long leftMs = leftMs();
         if (leftMs <= 0 || waitsForFormerCell()) {
             timedOut();
             return;
@@ -286,41 +307,30 @@ public final class Attempts {
             endWith(this::timedOut);
             return;
         }
-        open.blameOverdue();
-        Address unasked = unasked();
-        Address address = unasked != null ? unasked : open.choose(sentNanos, isHedge);
-        if (address == null) {
-            // A member may be found meanwhile.
-            after(open.lateMs(), this::send);
-            return;
-        }
-        if (refusedIdentity != null) {
-            refusedIdentity.asked().add(address);
-        }
-        if (leaderless.remove(address) || open.meetsSilence(address, isHedge)) {
-            failover.reopen(address, sentNanos);
-        }
+        operation = tried == 0 || resent == null ? operation : resent;
+        askedInRound.add(address);
         tried++;
-        mayBeDone |= open.makeRoom(address);
-        Attempt attempt = open.add(address, sentNanos, isHedge);
+        if (open.size() == MAX_OPEN_ATTEMPTS) {
+            // The oldest attempt is the first to get its response on a slow link.
+            open.remove(1).abandon();
+            mayBeDone = true;
+        }
+        Attempt attempt = new Attempt(failover, operation, address);
+        open.add(attempt);
+        pauseEndNanos = attempt.sentNanos;
         latest = attempt;
-        after(open.lateMs() - open.quietMs(), this::look);
+        after(detector.lateMs(attempt) - attempt.delayMs(), () -> check(attempt));
+        // A slow cell may need longer to reach its leader in each round. Any response to a keep-alive renews the lease.
+        long cellMs = attempt.isKeepAlive() ? Long.MAX_VALUE : attempt.timeoutMs << Math.min(MAX_DOUBLINGS, rounds);
         // The transport gives up a moment sooner, because only it knows whether the call was sent.
-        long timeoutMs = leftMs(sentNanos);
-        timeoutMs -= timeoutMs > SHORTEST_WRITE_MS ? LAST_MOMENT_MS : 0;
+        long timeoutMs = leftMs() - (leftMs > SHORTEST_WRITE_MS ? LAST_MOMENT_MS : 0);
         Call call = failover.call(
-                address,
-                operation.timing().lane(),
-                operation,
-                headers,
-                timeoutMs,
-                open.cellMs(),
-                attempt.push(interim));
+                address, operation.timing().lane(), operation, headers, timeoutMs, cellMs, attempt.push(interim));
         failover.transport().send(call).onComplete((response, failure) -> {
             if (response != null) {
-                failover.loop().answer(() -> answered(attempt, response));
+                loop.answer(() -> answered(attempt, response));
             } else if (failure != null) {
-                failover.loop().execute(() -> failed(attempt, failure, 0));
+                loop.execute(() -> failed(attempt, failure, 0));
             }
         });
     }
@@ -333,75 +343,56 @@ public final class Attempts {
                 && !firstCellId.equals(failover.cellId());
     }
 
-    /** Decides whether to wait on for the latest attempt. */
-    private void look() {
-        long quietMs = open.quietMs();
-        long lateMs = open.lateMs();
-        boolean isOnce = operation.timing().once();
-        boolean isPatient = isOnce && operation.timing().lane() != Lane.KEEP_ALIVE;
-        boolean seemsSilent = open.seemsSilent();
-        boolean isOvertaken = failover.isOvertaken(open.latest());
-        long limitMs = isPatient ? open.overdueMs() : seemsSilent || isOvertaken ? lateMs : open.patienceMs();
-        if (leftMs(failover.loop().elapsedNanos()) <= 0) {
+    /** A late operation waits for the detector. It repeats by itself only if it is overdue at a replica that responds to other calls. */
+    private void check(Attempt attempt) {
+        long delayMs = Long.MAX_VALUE;
+        long silentMs = Long.MAX_VALUE;
+        for (Attempt each : List.copyOf(open)) {
+            delayMs = Math.min(delayMs, each.delayMs());
+            silentMs = Math.min(silentMs, detector.silentMs(each.address));
+            if (each.delayMs() >= detector.overdueMs(each) && detector.silentMs(each.address) >= each.delayMs()) {
+                failover.blame(each.address, each.sentNanos);
+            }
+        }
+        long lateMs = detector.lateMs(attempt);
+        long overdueMs = detector.overdueMs(attempt) << (attempt.isKeepAlive() ? 0 : open.size() - 1);
+        // The longer an operation has waited while others were served, the less a short silence means.
+        boolean isSilent =
+                delayMs >= lateMs && silentMs >= Math.max(lateMs, open.get(0).delayMs() / 2);
+        if (leftMs() <= 0 || (resent == null && delayMs >= overdueMs)) {
             timedOut();
-        } else if (quietMs < limitMs) {
-            after(quietMs < lateMs ? lateMs - quietMs : Math.min(lateMs, limitMs - quietMs), this::look);
-        } else if (isOnce) {
-            endLate(isOvertaken || operation.timing().waitMs() == 0);
-        } else if (!open.canChoose()) {
-            // A member may be found meanwhile.
-            after(Math.min(lateMs, open.againMs() - quietMs), this::look);
-        } else if (isOvertaken) {
-            send();
-        } else if (payOrPause(this::look)) {
-            send(true);
+        } else if (delayMs >= overdueMs && silentMs < delayMs) {
+            send(nextAddress());
+        } else {
+            after(Math.max(lateMs - delayMs, CHECK_MS), () -> check(attempt));
+            Address probed = isSilent && resent != null ? detector.probe(attempt, lateMs) : null;
+            if (probed != null) {
+                send(probed);
+            }
         }
     }
 
-    /** The caller of a poll then asks again without a wait. That is the hedge, so the poll pays for it. */
-    private void endLate(boolean isFree) {
-        if (isFree || payOrPause(this::look)) {
-            hasEndedLate = true;
-            failover.blame(open.latest().address, open.latest().sentNanos);
-            timedOut();
+    /** The pause after an overload ends early if the cell serves another call of this client, because then it has capacity. */
+    private void retry(Attempt failed) {
+        long restMs = Loop.ceilMs(pauseEndNanos - loop.elapsedNanos());
+        if (restMs > 0 && !isLastAttempt && !failover.hasServedSince(failed.sentNanos)) {
+            pause(failed, Math.min(restMs, CHECK_MS), true);
+            return;
         }
-    }
-
-    /**
-     * Repeats an attempt for which the cell was too busy. That is free while the cell serves other calls of this client. Otherwise a burst
-     * of calls would pause while the cell has room for it, and then run out of time.
-     */
-    private void repeat(Attempt refused) {
-        if (refused.wereOthersServed() || payOrPause(() -> repeat(refused))) {
-            claim = null;
-            send();
-        }
-    }
-
-    /** Returns whether the budget lets a further attempt go now. If not, {@code later} runs when it may. */
-    private boolean payOrPause(Runnable later) {
-        Budget.Claim due = claim == null ? newClaim() : claim;
-        long pauseMs = due.redeem();
-        claim = pauseMs == 0 ? null : due;
-        if (pauseMs > 0) {
-            after(pauseMs, later);
-        }
-        return pauseMs == 0;
-    }
-
-    private Budget.Claim newClaim() {
-        return failover.budget()
-                .claim(operation.timing(), leftMs(failover.loop().elapsedNanos()));
+        // Behind a proxy, only a new connection can lead to a replica that has a leader.
+        boolean lacksLeader = lastFailure != null && Problems.isCode(lastFailure, ProblemCode.NO_LEADER.label());
+        boolean needsProbe = lacksLeader && !failover.members().contains(failed.address);
+        Address probed = needsProbe ? detector.probe(failed, FailureDetector.MIN_RECONNECT_MS) : null;
+        send(probed == null ? nextAddress() : probed);
     }
 
     private void timedOut() {
         // An earlier failure tells the caller more.
         if (lastFailure == null && !open.isEmpty()) {
-            Attempt last = open.latest();
-            long ms = TimeUnit.NANOSECONDS.toMillis(failover.loop().elapsedNanos() - last.sentNanos);
+            Attempt last = open.get(open.size() - 1);
+            long ms = TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - last.sentNanos);
             lastFailure = new TimeoutException(last.address + " did not answer within " + ms + " ms");
         }
-        open.blameOverdue();
         failover.retries().metOutage(lastFailure);
         giveUp();
     }
@@ -409,14 +400,13 @@ public final class Attempts {
     /** Sets the one timer, at the latest for the deadline. */
     private void after(long delayMs, Runnable step) {
         stopTimer();
-        long leftMs = leftMs(failover.loop().elapsedNanos());
-        timer = failover.loop().after(Math.max(0, Math.min(delayMs, leftMs)), step);
+        timer = loop.after(Math.max(0, Math.min(delayMs, leftMs())), step);
     }
 
     /** The time left. A write that may have been executed is not retried once the cell may have forgotten its key. */
-    private long leftMs(long nowNanos) {
-        long leftNanos = deadlineNanos - nowNanos;
-        return Loop.ceilMs(isInDoubt() ? Math.min(leftNanos, repeatableNanos(nowNanos)) : leftNanos);
+    private long leftMs() {
+        long leftNanos = deadlineNanos - loop.elapsedNanos();
+        return Loop.ceilMs(isInDoubt() ? Math.min(leftNanos, repeatableNanos()) : leftNanos);
     }
 
     /** Whether this is a write that may have been executed, or may still be. */
@@ -424,8 +414,8 @@ public final class Attempts {
         return isDoneOnce() && (mayBeDone || !open.isEmpty());
     }
 
-    private long repeatableNanos(long nowNanos) {
-        return firstSentNanos + Operation.REPEATABLE.toNanos() - nowNanos;
+    private long repeatableNanos() {
+        return firstSentNanos + Operation.REPEATABLE.toNanos() - loop.elapsedNanos();
     }
 
     private boolean isDoneOnce() {
@@ -456,10 +446,11 @@ public final class Attempts {
         boolean isNotAReplica = response.status() == UNAUTHORIZED;
         if (!isNotAReplica && (verdict == Verdict.DONE || verdict == Verdict.REFUSED)) {
             failover.retries().answered(attempt.tookMs());
-            Set<Address> silent = failover.served(attempt);
+            // This operation does not follow the client if its own response makes the client leave.
+            latest = attempt;
+            failover.served(attempt);
             failover.saw(response);
             finalAnswer(attempt, response, verdict);
-            failover.leave(silent);
             return;
         }
         failover.saw(response);
@@ -482,16 +473,11 @@ public final class Attempts {
                             .isPresent()) {
                 unanswered = said.code();
             }
-            if (Problems.isCode(lastFailure, ProblemCode.NO_LEADER.label()) && !failover.isMember(address)) {
-                leaderless.add(address);
+            boolean isBusy = verdict == Verdict.BUSY && !hasOthersToAsk(response);
+            if (!attempt.isKeepAlive() && (isBusy || Problems.isCode(lastFailure, ProblemCode.TIMED_OUT.label()))) {
+                pauseEndNanos = loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(failover.overloadPauseMs());
             }
-            if (verdict == Verdict.BUSY && !hasOthersToAsk(response)) {
-                repeatAfter(attempt, retryAfterMs(response));
-            } else if (Problems.isCode(lastFailure, ProblemCode.TIMED_OUT.label())) {
-                repeatAfter(attempt, 0);
-            } else {
-                goOnAfter(attempt, 0);
-            }
+            goOnAfter(attempt, isBusy ? retryAfterMs(response) : 0);
         }
     }
 
@@ -512,9 +498,13 @@ public final class Attempts {
     }
 
     private void identityRefused(Attempt attempt, LockServiceException refusal) {
-        refusedIdentity = new RefusedIdentity(
-                refusal, refusedIdentity == null ? new HashSet<>(open.addresses()) : refusedIdentity.asked());
-        refusedIdentity.asked().add(attempt.address);
+        if (refusedIdentity == null) {
+            identityRound = rounds;
+            askedInRound.clear();
+            open.forEach(each -> askedInRound.add(each.address));
+        }
+        refusedIdentity = refusal;
+        askedInRound.add(attempt.address);
         failover.retries().identityRefused(refusal);
         if (failover.retries().wasAccepted()) {
             failover.retries().report(LOG, attempt.address + " no longer accepts this client", refusal, 1);
@@ -533,11 +523,11 @@ public final class Attempts {
         boolean isBeforeLog = Finality.of(refusal).isBeforeLog();
         isKeySpent = isOnlyAttempt(response) && !isBeforeLog;
         lastFailure = refusal;
-        if (!isInDoubt || (!isBeforeLog && repeatableNanos(failover.loop().elapsedNanos()) > 0)) {
+        if (!isInDoubt || (!isBeforeLog && repeatableNanos() > 0)) {
             promise.tryFail(refusal);
         } else if (operation.timing().firstSentNanos() != null) {
             // The caller repeats a write to learn its outcome. It would only ask again, without a pause.
-            next(retryAfterMs(response), this::send);
+            next(Objects.requireNonNull(latest), retryAfterMs(response));
         } else if (mayWait) {
             endWith(() -> refused(response, false));
         } else {
@@ -575,7 +565,7 @@ public final class Attempts {
         // Keep the previous failure if this attempt only ran out of the call's time. The previous failure tells the
         // caller more.
         boolean isCutShort = (failure instanceof TimeoutException || failure.getCause() instanceof TimeoutException)
-                && leftMs(failover.loop().elapsedNanos()) <= LAST_MOMENT_MS;
+                && leftMs() <= LAST_MOMENT_MS;
         lastFailure = isCutShort && lastFailure != null ? lastFailure : failure;
         if (TlsFailure.isUntrusted(failure) && !failover.retries().wasAccepted()) {
             untrusted.add(attempt.address);
@@ -583,34 +573,24 @@ public final class Attempts {
         goOnAfter(attempt, atLeastMs);
     }
 
-    private void repeatAfter(Attempt refused, long atLeastMs) {
-        // The pause of an empty budget includes the one that the cell has asked for.
-        claim = claim == null ? newClaim() : claim;
-        goOnAfter(refused, atLeastMs, () -> repeat(refused));
-    }
-
-    private void goOnAfter(Attempt attempt, long atLeastMs) {
-        goOnAfter(attempt, atLeastMs, this::send);
-    }
-
     /** An attempt has ended without a final answer. If there is a later one, that decides about the next step. */
-    private void goOnAfter(Attempt attempt, long atLeastMs, Runnable retry) {
+    private void goOnAfter(Attempt attempt, long atLeastMs) {
         failover.blame(attempt.address, attempt.sentNanos);
         if (ending != null) {
             endWith(ending);
         } else if (attempt.equals(latest)) {
-            next(atLeastMs, retry);
+            next(attempt, atLeastMs);
         }
     }
 
     private void giveUp() {
         if (refusedIdentity != null) {
-            lastFailure = refusedIdentity.refusal();
+            lastFailure = refusedIdentity;
         }
         String tries = " after " + tried + (tried == 1 ? " attempt" : " attempts") + "; the last: "
                 + (lastFailure == null ? "none" : lastFailure.getMessage());
         if (key != null && isInDoubt()) {
-            boolean isKept = repeatableNanos(failover.loop().elapsedNanos()) > 0;
+            boolean isKept = repeatableNanos() > 0;
             promise.tryFail(new OutcomeUnknownException(
                     "no answer" + tries + ". It may have been executed: "
                             + (isKept
@@ -620,7 +600,7 @@ public final class Attempts {
                     firstSentNanos,
                     lastFailure));
         } else if (refusedIdentity != null) {
-            promise.tryFail(refusedIdentity.refusal());
+            promise.tryFail(refusedIdentity);
         } else {
             String code = lastFailure instanceof LockServiceException refusal ? refusal.code() : unanswered;
             promise.tryFail(new NoLeaderException(code, "not executed" + tries + ". Try again later", lastFailure));
@@ -630,7 +610,6 @@ public final class Attempts {
     private void stopTimer() {
         if (timer != null) {
             timer.cancel();
-            timer = null;
         }
     }
 }

@@ -3,6 +3,9 @@ package io.lockservice.client.engine;
 import io.lockservice.client.Backoff;
 import io.lockservice.client.Loop;
 import io.lockservice.client.transport.Address;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -21,9 +24,7 @@ final class Endpoints {
     private static final long FIRST_DETOUR_MS = 1_000;
     private static final long MAX_DETOUR_MS = 30_000;
 
-    /** The replica to ask, and how long to wait first. */
-    record Choice(Address address, long waitMs) {}
-
+    private final Loop loop;
     private final List<Endpoint> endpoints = new CopyOnWriteArrayList<>();
     private final int seeds;
     private final Backoff backoff;
@@ -31,7 +32,8 @@ final class Endpoints {
     private Endpoint current;
     private @Nullable Endpoint leader;
 
-    Endpoints(List<Address> seeds, long maxBackoffMs, Random random) {
+    Endpoints(Loop loop, List<Address> seeds, long maxBackoffMs, Random random) {
+        this.loop = loop;
         seeds.forEach(address -> endpoints.add(new Endpoint(address)));
         this.seeds = seeds.size();
         this.current = endpoints.get(0);
@@ -43,40 +45,26 @@ final class Endpoints {
         return endpoints.size();
     }
 
-    /**
-     * Chooses the replica to ask at {@code nowNanos}; null if all are among {@code passed}. If no replica is ready, chooses the one
-     * whose pause ends first.
-     */
-    @Nullable
-    Choice choose(long nowNanos, Set<Address> passed) {
-        Endpoint known = leader;
-        if (known != null && !passed.contains(known.address) && known.isWorthADetour(nowNanos)) {
-            return new Choice(known.address, 0);
+    /** The replica to ask. If no replica is ready, the one whose pause ends first. It is among {@code passed} only if all replicas are. */
+    Address best(Set<Address> passed) {
+        long nowNanos = loop.elapsedNanos();
+        if (leader != null && !passed.contains(leader.address) && leader.isWorthADetour(nowNanos)) {
+            return leader.address;
         }
-        int first = endpoints.indexOf(current);
-        Endpoint best = null;
-        for (int i = 0; i < endpoints.size(); i++) {
-            Endpoint each = endpoints.get((first + i) % endpoints.size());
-            if (!passed.contains(each.address) && (best == null || each.isBetterThan(best, nowNanos))) {
-                best = each;
-            }
-        }
-        return best == null ? null : new Choice(best.address, Loop.ceilMs(best.waitNanos(nowNanos)));
+        List<Endpoint> inTurn = new ArrayList<>(endpoints);
+        Collections.rotate(inTurn, -inTurn.indexOf(current));
+        Comparator<Endpoint> order = Comparator.comparing(each -> passed.contains(each.address));
+        order = order.thenComparingLong(each -> each.waitNanos(nowNanos)).thenComparingInt(each -> each.failures);
+        return Collections.min(inTurn, order).address;
     }
 
-    /** The replica to ask first. */
-    Address best(long nowNanos) {
-        return Objects.requireNonNull(choose(nowNanos, Set.of())).address();
+    /** The time until the best replica is ready. */
+    long waitMs() {
+        return Loop.ceilMs(Objects.requireNonNull(find(best(Set.of()))).waitNanos(loop.elapsedNanos()));
     }
 
-    /** A replica that is not among {@code asked}; null if there is none. */
-    @Nullable
-    Address otherThan(Set<Address> asked) {
-        return endpoints.stream()
-                .map(each -> each.address)
-                .filter(address -> !asked.contains(address))
-                .findFirst()
-                .orElse(null);
+    boolean hasOtherThan(Set<Address> asked) {
+        return !asked.containsAll(all());
     }
 
     /** The replica answered. It replaces the current one if that is failing. */
@@ -94,7 +82,8 @@ final class Endpoints {
      * The attempt sent at {@code sentNanos} failed. Failures of concurrent attempts count once: a thousand calls lost with one
      * replica are a single failure.
      */
-    void failed(Address address, long sentNanos, long nowNanos) {
+    void failed(Address address, long sentNanos) {
+        long nowNanos = loop.elapsedNanos();
         Endpoint found = find(address);
         if (found == null || (found.failures > 0 && sentNanos - found.failedAtNanos < 0)) {
             return;
@@ -171,11 +160,6 @@ final class Endpoints {
 
         boolean isWorthADetour(long nowNanos) {
             return failures == 0 || nowNanos - detourUntilNanos >= 0;
-        }
-
-        boolean isBetterThan(Endpoint other, long nowNanos) {
-            long soonerNanos = other.waitNanos(nowNanos) - waitNanos(nowNanos);
-            return soonerNanos == 0 ? failures < other.failures : soonerNanos > 0;
         }
 
         long waitNanos(long nowNanos) {

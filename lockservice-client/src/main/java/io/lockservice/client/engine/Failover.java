@@ -30,6 +30,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Failover {
     private static final long FIRST_PAUSE_MS = 25;
+    private static final long FIRST_OVERLOAD_PAUSE_MS = 1_000;
+    private static final long MAX_OVERLOAD_PAUSE_MS = 5_000;
     private static final long MAX_SERVER_WAIT_MS = 60_000;
 
     private final Loop loop;
@@ -51,13 +54,16 @@ public final class Failover {
     private final LongConsumer epochSeen;
     private final Observers observers;
     private final Retries retries;
-    private final Budget budget;
-    private final Pace pace = new Pace();
-    private final Reopenings reopenings = new Reopenings();
+    private final FailureDetector detector;
     private final SpentKeys spentKeys = new SpentKeys();
     private final AtomicLong keys = new AtomicLong();
     private final Set<Attempts> open = new LinkedHashSet<>();
     private int waits;
+
+    /** When the cell last served a call, and how many it has rejected since. Even an overloaded cell serves keep-alives, so they do not count. */
+    private long servedNanos;
+
+    private int rejections;
     private boolean closed;
 
     /**
@@ -77,10 +83,11 @@ public final class Failover {
         this.settings = settings;
         this.random = chance.random();
         this.keyPrefix = chance.keyPrefix();
-        this.endpoints = new Endpoints(settings.addresses(), settings.maxBackoffMs(), random);
+        this.endpoints = new Endpoints(loop, settings.addresses(), settings.maxBackoffMs(), random);
         this.cell = new OwnCell(loop, settings, endpoints);
         this.members = new Members(this, settings, random);
-        this.budget = new Budget(loop, random, settings.operationTimeoutMs());
+        this.detector = new FailureDetector(this);
+        this.servedNanos = loop.elapsedNanos();
         this.epochSeen = epochSeen;
         this.observers = observers;
         this.retries = new Retries(
@@ -111,7 +118,7 @@ public final class Failover {
 
     /** The same, and {@code interim} gets the interim replies of all attempts. */
     public Attempts start(Operation operation, @Nullable Consumer<Response> interim) {
-        return start(operation, deadlineNanos(operation), interim, false);
+        return start(operation, loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(withinMs(operation)), interim);
     }
 
     /** The same for a call of the program. If that is in no session, the cell may forget its outcome with a later one. */
@@ -122,21 +129,7 @@ public final class Failover {
     }
 
     /** Starts an operation with this deadline, by {@link Loop#elapsedNanos}. For calls that have waited already. */
-    Attempts start(Operation operation, long deadlineNanos) {
-        return start(operation, deadlineNanos, null, false);
-    }
-
-    /** Starts an operation as the hedge of one that {@link Attempts#hasEndedLate has ended late}. */
-    Attempts startHedge(Operation operation) {
-        return start(operation, deadlineNanos(operation), null, true);
-    }
-
-    private long deadlineNanos(Operation operation) {
-        return loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(withinMs(operation));
-    }
-
-    private Attempts start(
-            Operation operation, long deadlineNanos, @Nullable Consumer<Response> interim, boolean isHedge) {
+    Attempts start(Operation operation, long deadlineNanos, @Nullable Consumer<Response> interim) {
         String key = operation.key() == null && operation.isWrite() ? nextKey() : operation.key();
         Attempts attempts = new Attempts(this, operation, key, headers(traced(operation), key), deadlineNanos, interim);
         int waiting = operation.timing().lane() == Lane.WAIT ? 1 : 0;
@@ -151,7 +144,7 @@ public final class Failover {
         } else {
             open.add(attempts);
             members.begin();
-            attempts.send(isHedge);
+            attempts.send();
         }
         return attempts;
     }
@@ -240,7 +233,7 @@ public final class Failover {
 
     /** Sends a read to one replica, without retries. The future completes on the loop, and fails if another cell answers. */
     Future<Response> sendOnce(Address address, Lane lane, Operation read) {
-        long attemptMs = Math.max(settings.attemptTimeoutMs(), pace.slowMs());
+        long attemptMs = Math.max(settings.attemptTimeoutMs(), detector.slowMs());
         long timeoutMs = attemptMs + read.timing().waitMs();
         Future<Response> sent = transport.send(call(address, lane, read, read.headers(), timeoutMs, attemptMs, null));
         return loop.within(timeoutMs, sent)
@@ -279,50 +272,37 @@ public final class Failover {
 
     /** The attempt that was sent to {@code address} at {@code sentNanos} has failed. */
     void blame(Address address, long sentNanos) {
-        endpoints.failed(address, sentNanos, loop.elapsedNanos());
+        endpoints.failed(address, sentNanos);
+        detector.suspect(address, sentNanos);
         cell.missed(address);
         members.probeAll();
     }
 
-    /** An attempt has got a final answer, see {@link Pace#answered}. Returns the replicas that count as silent from now on. */
-    Set<Address> served(OpenAttempts.Attempt attempt) {
-        Map<Address, Long> overtaken = pace.answered(attempt, loop.elapsedNanos());
-        overtaken.forEach(this::blame);
-        endpoints.succeeded(attempt.address);
-        budget.answered();
-        boolean hasOvertaken = reopenings.answered(attempt) || !overtaken.isEmpty();
-        if (attempt.isHedge && (hasOvertaken || attempt.wasQuickKeepAliveAtProxy())) {
-            budget.refund();
+    /** An attempt has received a final response. */
+    void served(Attempt attempt) {
+        if (!attempt.isKeepAlive()) {
+            servedNanos = loop.elapsedNanos();
+            rejections = 0;
         }
-        return overtaken.keySet();
+        detector.responded(attempt);
     }
 
-    /** Moves the operations that wait for these replicas to others. A long wait would notice the silence only at its end. */
-    void leave(Set<Address> silent) {
-        for (Address address : silent) {
-            List.copyOf(open).forEach(each -> each.leave(address));
-        }
+    boolean hasServedSince(long nanos) {
+        return servedNanos - nanos > 0;
     }
 
-    /** Gives the next attempt at this address a new connection, unless another attempt has just got one. */
-    void reopen(Address address, long nowNanos) {
-        if (reopenings.take(address, nowNanos)) {
-            transport.reopen(address);
-        }
+    /** The cell was too busy for a call. Returns the pause, which doubles with each rejection in a row of any call. */
+    long overloadPauseMs() {
+        return new Backoff(FIRST_OVERLOAD_PAUSE_MS, MAX_OVERLOAD_PAUSE_MS, random).delayMs(rejections++);
     }
 
-    /** Whether a newer connection to the address of this attempt has answered while the older ones were silent. */
-    boolean isOvertaken(OpenAttempts.Attempt attempt) {
-        return reopenings.isOvertaken(attempt);
-    }
-
-    /** Whether the cell lists this address, so that only one replica stands behind it. */
-    boolean isMember(Address address) {
-        return members.contains(address);
-    }
-
-    void probeMembers() {
-        members.probeAll();
+    /**
+     * Leaves the replica in use for {@code next}, which has just responded, so its connection is open. New calls go there. A waiting call is
+     * sent there too, with its idempotency key, if {@code follows} accepts its attempt. Other calls finish where they are.
+     */
+    void leave(Address next, Predicate<Attempt> follows) {
+        endpoints.moveTo(next);
+        List.copyOf(open).forEach(each -> each.follow(next, follows));
     }
 
     /** How long a connection takes at most by default, after which a call is known not to have been sent. */
@@ -330,12 +310,12 @@ public final class Failover {
         return settings.operationTimeoutMs() / 2;
     }
 
-    Budget budget() {
-        return budget;
+    Members members() {
+        return members;
     }
 
-    Pace pace() {
-        return pace;
+    FailureDetector detector() {
+        return detector;
     }
 
     Backoff pauses(Operation operation) {

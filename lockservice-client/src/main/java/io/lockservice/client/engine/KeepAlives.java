@@ -10,13 +10,12 @@ import io.lockservice.client.transport.Lane;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a session alive (Burrows, section 2.8). There is always one keep-alive that waits at the cell, so that the cell can
  * deliver events at once. The next one acknowledges them. After a failure, a keep-alive that does not wait is retried at all
- * replicas until one answers. That is also the hedge of a waiting one that is late. Every answer renews the lease.
+ * replicas until one answers. Such a keep-alive also takes the place of a waiting one that is late. Every answer renews the lease.
  * Confined to the loop.
  *
  * <p>If no keep-alive fails, half of the lease is always left: programs may reserve that much to stop in time. The lease counts
@@ -110,10 +109,9 @@ public final class KeepAlives {
         long waitMs = waits ? waitMs() : 0;
         waitedNanos = waits ? loop.elapsedNanos() : waitedNanos;
         ApiCall<SessionApi.KeptAlive> call = keepAlive(waitMs);
-        boolean isHedge = attempts != null && attempts.hasEndedLate();
-        Attempts started = isHedge ? failover.startHedge(call.operation()) : failover.start(call.operation());
+        Attempts started = failover.start(call.operation());
         attempts = started;
-        started.furtherAnswersTo(answered -> {
+        started.resendAs(keepAlive(0).operation(), answered -> {
             if (!stopped) {
                 // Its events come again, because they are not acknowledged.
                 extendLease(call.read(answered.response()), answered.sentNanos());
@@ -124,7 +122,7 @@ public final class KeepAlives {
                 return;
             }
             if (answered != null) {
-                renewed(call.read(answered.response()), answered.sentNanos(), waitMs);
+                renewed(call.read(answered.response()), answered.sentNanos(), started.retries() == 0 ? waitMs : 0);
             } else if (failure != null) {
                 failed(failure, waits);
             }
@@ -212,10 +210,11 @@ public final class KeepAlives {
         if (stopped) {
             return;
         }
-        long spareMs = leftMs() - leaseMs * LEFT_PERCENT / 100 - failover.pace().slowMs();
+        long spareMs =
+                leftMs() - leaseMs * LEFT_PERCENT / 100 - failover.detector().slowMs();
         if (!waited) {
             timer = loop.after(pauseMs(), () -> send(false));
-        } else if (spareMs > 0 && !holdsUpWriters && !(failure.getCause() instanceof TimeoutException)) {
+        } else if (spareMs > 0 && !holdsUpWriters) {
             timer = loop.after(failover.retries().spreadMs(spareMs), () -> send(false));
         } else {
             send(false);

@@ -103,6 +103,7 @@ final class Members {
                         .toList());
     }
 
+    /** Whether the cell lists this address, so that only one replica is behind it. */
     boolean contains(Address address) {
         return members.contains(address);
     }
@@ -143,11 +144,12 @@ final class Members {
     }
 
     private void lookAfter(long delayMs) {
-        nextLook = loop.after(delayMs, () -> look(endpoints.best(loop.elapsedNanos()), new HashSet<>()));
+        nextLook = loop.after(delayMs, () -> look(new HashSet<>()));
     }
 
     /** Goes round the replicas by itself: the failures of this request are not the program's, and do not appear in its log or metrics. */
-    private void look(Address address, Set<Address> asked) {
+    private void look(Set<Address> asked) {
+        Address address = endpoints.best(asked);
         asked.add(address);
         long sentNanos = loop.elapsedNanos();
         ApiCall<?> call = CellApi.listReplicas(tag, WAIT_MS);
@@ -172,31 +174,26 @@ final class Members {
                         boolean isInVain = tag.equals(before) && loop.elapsedNanos() - sentNanos < WAITED_NANOS;
                         looksInVain = isInVain ? looksInVain + 1 : 0;
                         lookAfter(pauses.delayMs(looksInVain));
-                    } else if (verdict == Verdict.NOT_THE_CELL || verdict == Verdict.UNCERTAIN) {
+                        return;
+                    }
+                    boolean hasFailed = verdict == Verdict.NOT_THE_CELL || verdict == Verdict.UNCERTAIN;
+                    if (hasFailed) {
                         failover.blame(address, sentNanos);
-                        lookElsewhere(asked);
+                    }
+                    if (hasFailed && endpoints.hasOtherThan(asked)) {
+                        nextLook = loop.after(
+                                asked.size() == 1 ? failover.retries().spreadMs() : 0, () -> look(asked));
                     } else {
                         lookAfter(pauses.delayMs(++looksInVain));
                     }
                 });
     }
 
-    private void lookElsewhere(Set<Address> asked) {
-        Address other = endpoints.otherThan(asked);
-        if (other == null) {
-            lookAfter(pauses.delayMs(++looksInVain));
-        } else if (asked.size() == 1) {
-            nextLook = loop.after(failover.retries().spreadMs(), () -> look(other, asked));
-        } else {
-            look(other, asked);
-        }
-    }
-
     /** Sends nothing while the client is at its first address. */
     private void keepReturning() {
         nextLook = loop.after(RETURN_PAUSE_MS, () -> {
             keepReturning();
-            returnTo(endpoints.beforeCurrent().iterator(), endpoints.best(loop.elapsedNanos()), false);
+            returnTo(endpoints.beforeCurrent().iterator(), endpoints.best(Set.of()), false);
         });
     }
 
@@ -207,13 +204,13 @@ final class Members {
         if (first == null || (members.contains(first) && members.contains(here))) {
             settle(false);
         } else if (first.equals(here)) {
-            endpoints.moveTo(first);
+            failover.leave(first, waiting -> false);
             settle(isObserverHere);
         } else if (!isClosed) {
             ApiCall<?> call = CellApi.listReplicas("", 0);
             send(first, call).onComplete((response, failure) -> {
                 if (response != null && verdict(response, call) == Verdict.DONE) {
-                    endpoints.moveTo(first);
+                    failover.leave(first, waiting -> false);
                     settle(read(response).observer());
                 } else {
                     returnTo(rest, here, isObserverHere);

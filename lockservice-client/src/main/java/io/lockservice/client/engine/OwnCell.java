@@ -7,7 +7,6 @@ import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Response;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -103,13 +102,6 @@ final class OwnCell {
     /** An attempt at this address has failed. */
     void missed(Address address) {
         missedNanos.put(address, loop.nanoTime());
-    }
-
-    /** The address to ask. A search goes round all of them. */
-    Address choose(Address usual) {
-        return others.isEmpty() || missedAfterNanos(usual) < 0
-                ? usual
-                : Collections.min(endpoints.all(), Comparator.comparingLong(this::missedAfterNanos));
     }
 
     /** The pause before the next attempt. A search begins and ends with short ones, so that a restore delays calls little. */

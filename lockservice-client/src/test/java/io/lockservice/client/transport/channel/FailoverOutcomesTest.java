@@ -71,9 +71,9 @@ final class FailoverOutcomesTest {
     @CsvSource({
         "SILENT, 3, 1, 1, 310, 2, 1",
         "SILENT, 5, 2, 1, 610, 3, 2",
-        "SILENT, 5, 2, 100, 610, 201, 3",
+        "SILENT, 5, 2, 100, 610, 201, 2",
         "SILENT, 1, 1, 1, 510, 2, 1",
-        "SILENT, 1, 1, 100, 760, 200, 1",
+        "SILENT, 1, 1, 100, 510, 200, 1",
         "LEADERLESS, 3, 1, 1, 10, 2, 1",
         "LEADERLESS, 5, 2, 100, 10, 300, 2",
         "LEADERLESS, 1, 1, 100, 50, 200, 1"
@@ -98,7 +98,7 @@ final class FailoverOutcomesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1, 6, 6", "1, 100, 300, 7", "3, 1, 7, 6", "3, 100, 300, 6"})
+    @CsvSource({"1, 1, 6, 4", "1, 100, 106, 4", "3, 1, 6, 4", "3, 100, 106, 4"})
     void callsOutlastNineSecondsOfSilence(int addresses, int calls, int maxRequests, int maxConnections) {
         LockServiceClient client = connectedClient(addresses, 0);
         fixture.network.all(ReplicaMode.SILENT);
@@ -112,7 +112,7 @@ final class FailoverOutcomesTest {
 
     /** The outage begins just before a keep-alive is due. */
     @ParameterizedTest
-    @CsvSource({"1, 1, 10, 8", "1, 50, 150, 8", "3, 1, 10, 8", "3, 50, 150, 12"})
+    @CsvSource({"1, 1, 10, 8", "1, 50, 10, 8", "3, 1, 10, 4", "3, 50, 10, 4"})
     void sessionsOutlastFourSecondsOfSilence(int addresses, int sessionCount, int maxRequests, int maxConnections) {
         connectedClient(addresses, sessionCount);
         fixture.network.all(ReplicaMode.SILENT);
@@ -124,7 +124,7 @@ final class FailoverOutcomesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"20, 600, 6", "400, 700, 16", "1000, 1000, 20"})
+    @CsvSource({"20, 300, 2", "400, 300, 2", "1000, 305, 2"})
     void writesThatWaitForADiskAreRarelyRepeated(int readEveryMs, int maxWrites, int maxConnections) {
         LockServiceClient client = connectedClient(3, 1);
         long endMs = fixture.time.elapsedMs() + 9_000;

@@ -1,0 +1,155 @@
+package io.lockservice.client.engine;
+
+import io.lockservice.client.transport.Address;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides for all calls of a client whether a connection is dead or only slow. While calls are late at a silent address, the detector
+ * searches for a replica that responds, with one of these calls at a time as its probe. The first response decides whether the client
+ * leaves. docs/reference/failover.md has the rules, which are the same in all languages. Confined to the loop.
+ */
+final class FailureDetector {
+    private static final long LATE_MS = 300;
+
+    /** For each address of the client. The fewer addresses it has, the more likely several replicas are behind one of them. */
+    static final long MIN_RECONNECT_MS = 500;
+
+    private static final long MAX_RECONNECT_MS = 10_000;
+
+    /** A search for a keep-alive slows down this many times later than other searches, because a lease is at risk. */
+    private static final int KEEP_ALIVE_URGENCY = 2;
+
+    private final Failover failover;
+    private final Map<Address, Long> respondedNanos = new HashMap<>();
+
+    /** The addresses that have not responded since an attempt there was late or failed, and when that attempt was sent. */
+    private final Map<Address, Long> suspects = new HashMap<>();
+
+    /** The addresses that the search has asked, the least recent first. Empty if there is no search. */
+    private final Set<Address> asked = new LinkedHashSet<>();
+
+    /** When the search first opened a further connection to each address. */
+    private final Map<Address, Long> reconnectedNanos = new HashMap<>();
+
+    private boolean isForKeepAlive;
+    private long startNanos;
+    private long probedMs;
+    private long connectedMs;
+    private long roundTripMs;
+
+    FailureDetector(Failover failover) {
+        this.failover = failover;
+    }
+
+    /** Twice the recent response time. */
+    long slowMs() {
+        return 2 * roundTripMs;
+    }
+
+    long lateMs(Attempt attempt) {
+        return Math.min(Math.max(LATE_MS, slowMs()), attempt.timeoutMs);
+    }
+
+    /** Keep-alives overlap on a slow link, so that the lease is renewed more often than once in a round trip. */
+    long overdueMs(Attempt attempt) {
+        long maxMs = attempt.isKeepAlive() ? 2 * attempt.timeoutMs : Long.MAX_VALUE;
+        return Math.min(Math.max(attempt.timeoutMs, slowMs()), maxMs);
+    }
+
+    /** The time since the last final response from this address. */
+    long silentMs(Address address) {
+        return respondedNanos.containsKey(address) ? msSince(respondedNanos.get(address)) : Long.MAX_VALUE;
+    }
+
+    /** The client leaves this address if a later attempt on another connection gets its response first. */
+    void suspect(Address address, long sentNanos) {
+        suspects.putIfAbsent(address, sentNanos);
+    }
+
+    /**
+     * Returns where to send the call of this attempt as the next probe, or null if no probe is due. A new search counts as {@code waitedMs}
+     * old. A keep-alive takes the search over, because other calls may be waiting for a disk.
+     */
+    @Nullable
+    Address probe(Attempt late, long waitedMs) {
+        if (silentMs(late.address) < lateMs(late)) {
+            return null;
+        }
+        suspect(late.address, late.sentNanos);
+        failover.members().probeAll();
+        if (asked.isEmpty() || msSince(startNanos) - probedMs > MAX_RECONNECT_MS) {
+            endSearch();
+            startNanos = failover.loop().elapsedNanos() - TimeUnit.MILLISECONDS.toNanos(waitedMs);
+        }
+        if (late.isKeepAlive() && !isForKeepAlive) {
+            isForKeepAlive = true;
+            asked.clear();
+        }
+        Endpoints endpoints = failover.endpoints();
+        asked.add(late.address);
+        asked.retainAll(endpoints.all());
+        boolean isFirstRound = endpoints.hasOtherThan(asked);
+        // The interval grows with the age of the search, so that a fleet does not overload a slow cell.
+        long grownMs = connectedMs / (isForKeepAlive ? KEEP_ALIVE_URGENCY : 1);
+        long minMs = Math.max(MIN_RECONNECT_MS * endpoints.size(), Math.min(slowMs(), overdueMs(late)));
+        long reconnectMs = Math.min(Math.max(minMs, grownMs), MAX_RECONNECT_MS);
+        long intervalMs = isFirstRound ? lateMs(late) : Math.min(reconnectMs, overdueMs(late));
+        if (msSince(startNanos) - probedMs < (isForKeepAlive == late.isKeepAlive() ? intervalMs : overdueMs(late))) {
+            return null;
+        }
+        probedMs = msSince(startNanos);
+        Address address =
+                isFirstRound ? endpoints.best(asked) : asked.iterator().next();
+        if (!asked.remove(address)) {
+            connectedMs = probedMs;
+        } else if (probedMs - connectedMs >= reconnectMs) {
+            connectedMs = probedMs;
+            reconnectedNanos.putIfAbsent(address, failover.loop().elapsedNanos());
+            failover.transport().reopen(address);
+        }
+        asked.add(address);
+        return address;
+    }
+
+    /** An attempt has received a final response. A stale read does not show that its replica still reaches a leader. */
+    void responded(Attempt attempt) {
+        long tookMs = attempt.tookMs();
+        roundTripMs = tookMs < 0 ? roundTripMs : Math.max(tookMs, (roundTripMs + tookMs) / 2);
+        Address address = attempt.address;
+        Map<Address, Long> left = new HashMap<>(suspects);
+        left.values().removeIf(sentNanos -> attempt.sentNanos - sentNanos <= 0);
+        if (!reconnectedNanos.containsKey(address) || attempt.sentNanos - reconnectedNanos.get(address) < 0) {
+            left.remove(address);
+        }
+        left.forEach(failover::blame);
+        suspects.keySet().removeAll(left.keySet());
+        failover.endpoints().succeeded(address);
+        if (!attempt.isStale()) {
+            respondedNanos.put(address, failover.loop().elapsedNanos());
+            suspects.remove(address);
+        }
+        if (!left.isEmpty()) {
+            endSearch();
+            failover.leave(address, each -> left.containsKey(each.address) && !each.sharesConnection(attempt));
+        } else if (!attempt.isStale() && asked.contains(address)) {
+            suspects.keySet().removeAll(asked);
+            endSearch();
+        }
+    }
+
+    private void endSearch() {
+        asked.clear();
+        reconnectedNanos.clear();
+        isForKeepAlive = false;
+        probedMs = connectedMs = 0;
+    }
+
+    private long msSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(failover.loop().elapsedNanos() - nanos);
+    }
+}
