@@ -17,12 +17,16 @@ type attempt struct {
 	started time.Time
 	// wait is how long the cell may keep it, and hold how long it may take even on a quick line.
 	wait, hold time.Duration
-	cancel     context.CancelFunc
-	isSent     atomic.Bool
+	// timeout is the attempt timeout, which begins when the response is due.
+	timeout time.Duration
+	// Even a replica that is cut off from its cell responds to a stale read.
+	isKeepAlive, isStale bool
+	cancel               context.CancelFunc
+	isSent               atomic.Bool
 	// isNeedless says that another attempt has brought the answer.
 	isNeedless atomic.Bool
-	// isInDoubt says that it would rather wait for a new connection than use the present one.
-	isInDoubt bool
+	// A probe waits for a connection that is being opened, even if an older connection exists.
+	isProbe bool
 	// channel is the one that carries it, if any.
 	channel  atomic.Pointer[channel]
 	lastPart instant
@@ -32,8 +36,19 @@ type attempt struct {
 	err      error
 }
 
-func (a *attempt) lateBy() time.Duration {
-	return since(a.started) - a.hold
+// delay is the time since the response was due, or since its last part arrived.
+func (a *attempt) delay() time.Duration {
+	if a.isKeepAlive {
+		// A keep-alive must not wait behind a long response on its channel.
+		return since(a.started) - a.hold
+	}
+	return shorter(since(a.started)-a.hold, since(a.progress()))
+}
+
+// sharesConnection says whether this attempt went to the same address as the other, and on its channel or after it.
+func (a *attempt) sharesConnection(other *attempt) bool {
+	carrier := a.channel.Load()
+	return a.replica == other.replica && (!a.started.Before(other.started) || carrier != nil && carrier == other.channel.Load())
 }
 
 // progress is when the last part of its reply has come, or of a long reply before it on the channel.

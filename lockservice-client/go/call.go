@@ -19,11 +19,16 @@ const (
 	// A body gets the time that it needs on a thin line. Copies would only slow it down.
 	bytesASecond = 8_000
 	// The cell remembers an idempotency key for ten minutes.
-	repeatable = 9 * time.Minute
+	repeatable        = 9 * time.Minute
+	maxAttemptTimeout = 3 * time.Second
+	// The response to a long poll is due this long after its wait. An idle fleet then opens few connections in vain.
+	pollGrace = 700 * time.Millisecond
+	// A call that is late or backs off checks this often whether it may be sent again.
+	checkInterval = 100 * time.Millisecond
 )
 
-// A call outlasts the failure of replicas, and runs only once. An attempt that is late goes on beside the next, so a
-// slow line only costs its own time. docs/reference/failover.md has the rules.
+// A call outlasts the failure of replicas, and runs only once. A late attempt stays open, and the failureDetector
+// decides whether the call is sent again.
 type call struct {
 	Request
 	cell *cell
@@ -31,26 +36,29 @@ type call struct {
 	allowed  context.Context
 	template *http.Request
 	started  time.Time
-	pace     pace
-	// look is the last pause before the call has looked again.
-	look time.Duration
 	// These times count from the start.
-	due, pausedUntil, deadline time.Duration
+	due, deadline time.Duration
 
-	order  []*replica
-	open   map[*attempt]bool
-	lastAt map[*replica]*attempt
-	// awaited is the latest attempt, until any fails. While there is one, the next attempt is a hedge.
-	awaited *attempt
-	// failed is the last attempt that has failed, and paid how many the budget has paid for.
-	failed *attempt
-	paid   float64
+	// open has the oldest attempt first.
+	open         []*attempt
+	askedInRound map[*replica]bool
+	// retry is set during the pause after a failure.
+	retry              *retry
+	hasMadeLastAttempt bool
 
+	departures               chan departure
 	ended                    chan *attempt
 	over                     chan struct{}
 	isWrite, mayBeDone, asks bool
 	failures                 int
 	last, refusal            error
+}
+
+// A retry is due at notBefore. After an overload it waits until pauseEnd, unless the cell serves another call. If the
+// pause does not fit, the call makes one last attempt at lastChance. These times count from the start of the call.
+type retry struct {
+	failed                          *attempt
+	notBefore, pauseEnd, lastChance time.Duration
 }
 
 func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
@@ -61,16 +69,13 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 	orDefault(&r.timeout, c.options.Timeout)
 	r.timeout = shorter(r.timeout, repeatable)
 	k := &call{Request: r, cell: c, template: template, started: time.Now(), asks: true}
-	k.lastAt, k.open = map[*replica]*attempt{}, map[*attempt]bool{}
+	k.askedInRound, k.departures = map[*replica]bool{}, make(chan departure, 1)
 	k.ended, k.over = make(chan *attempt), make(chan struct{})
 	if k.allowed = c.serving; r.isRelease {
 		k.allowed = c.sending
 	}
 	if k.allowed.Err() != nil {
 		return nil, ErrClosed
-	}
-	if k.order = c.members.from(c.current.Load()); r.at != nil {
-		k.order = []*replica{r.at}
 	}
 	k.isWrite = template.Method != "GET" && template.Method != "HEAD" && !r.isKeepAlive
 	k.mayBeDone = k.isWrite && template.Header.Get("Idempotency-Key") != ""
@@ -99,10 +104,17 @@ func (k *call) plan(ctx context.Context) {
 	if deadline, ok := ctx.Deadline(); ok {
 		k.timeout = longer(time.Millisecond, shorter(k.timeout, time.Until(deadline)))
 	}
-	k.pace = pace{k.cell, k.timeout, k.isKeepAlive}
 	if k.at != nil {
-		k.deadline = k.pace.moment()
+		k.deadline = k.attemptTimeout()
 	}
+}
+
+// attemptTimeout shrinks with the timeout of the call. The timeout of a keep-alive is the lease.
+func (k *call) attemptTimeout() time.Duration {
+	if k.isKeepAlive {
+		return shorter(maxAttemptTimeout, k.timeout/6) / 2
+	}
+	return shorter(maxAttemptTimeout, k.timeout/3)
 }
 
 func (k *call) left() time.Duration {
@@ -116,6 +128,8 @@ func (k *call) isOver(ctx context.Context) bool {
 func (k *call) run(ctx context.Context) (*Response, error) {
 	defer close(k.over)
 	count.Calls.Add(1)
+	k.cell.running.Store(k, nil)
+	defer k.cell.running.Delete(k)
 	for (k.asks || len(k.open) > 0) && !k.isOver(ctx) {
 		until := k.deadline
 		if k.asks && since(k.started) >= k.due {
@@ -131,10 +145,15 @@ func (k *call) run(ctx context.Context) (*Response, error) {
 			timer.Stop()
 		case <-k.allowed.Done():
 			timer.Stop()
+		case left := <-k.departures:
+			timer.Stop()
+			if k.asks && k.retry == nil && left.follows(k.open[len(k.open)-1]) {
+				k.send(left.next, false)
+			}
 		case a := <-k.ended:
 			timer.Stop()
 			if k.isFinal(a) {
-				for other := range k.open {
+				for _, other := range k.open {
 					other.isNeedless.Store(true)
 				}
 				if k.withdraw(false); k.sent != nil {
@@ -149,31 +168,104 @@ func (k *call) run(ctx context.Context) (*Response, error) {
 
 // withdraw lets the attempts that were sent end by themselves, because cancelling one destroys an HTTP connection.
 func (k *call) withdraw(all bool) {
-	for a := range k.open {
+	for _, a := range k.open {
 		if all || !a.isSent.Load() {
 			a.cancel()
 		}
 	}
 }
 
-func (k *call) start(at *replica, isInDoubt bool) *attempt {
-	if k.isPoll && k.Wait > 0 && len(k.lastAt) > 0 {
-		// The wait is over, so a hedge asks for an answer at once.
+// ask sends the next attempt if one is due, and says when to ask again.
+func (k *call) ask() {
+	now, r := since(k.started), k.retry
+	if k.due = now + checkInterval; len(k.askedInRound) > 0 {
+		// The replicas may have been replaced.
+		k.cell.members.checkNew()
+	}
+	if r == nil && len(k.open) > 0 {
+		k.check()
+		return
+	}
+	if r != nil && (now < r.notBefore || now < r.pauseEnd && !k.cell.lastCall.get().After(r.failed.started)) {
+		if k.due = shorter(longer(k.due, r.notBefore), r.lastChance); now < r.lastChance {
+			return
+		}
+		k.hasMadeLastAttempt = true
+	}
+	if r != nil && r.failed.lacksLeader() && !k.cell.members.lists(r.failed.replica) {
+		// Behind a proxy, only a new connection can lead to another replica.
+		if probed := k.cell.detector.probe(r.failed, minReconnect); probed != nil {
+			k.send(probed, true)
+			return
+		}
+	}
+	k.send(k.nextReplica(), false)
+}
+
+// check lets a late call wait for the detector. It repeats by itself only if it is overdue at a replica that responds
+// to other calls.
+func (k *call) check() {
+	d, latest := k.cell.detector, k.open[len(k.open)-1]
+	delay, silence := latest.delay(), since(latest.replica.heard.get())
+	for _, a := range k.open {
+		delay, silence = shorter(delay, a.delay()), shorter(silence, since(a.replica.heard.get()))
+		if a.delay() >= d.overdue(a) {
+			k.cell.own.missed(a.replica.address)
+		}
+	}
+	overdue := d.overdue(latest)
+	if !k.isKeepAlive {
+		overdue <<= len(k.open) - 1
+	}
+	switch lateAfter := d.late(latest); {
+	case delay < lateAfter:
+		k.due = since(k.started) + lateAfter - delay
+	case delay >= overdue && silence < delay:
+		k.send(k.nextReplica(), false)
+	// The longer a call has waited while others were served, the less a short silence means.
+	case silence >= longer(lateAfter, k.open[0].delay()/2):
+		if probed := d.probe(latest, lateAfter); probed != nil {
+			k.send(probed, true)
+		}
+	}
+}
+
+// nextReplica returns each replica once in a round.
+func (k *call) nextReplica() *replica {
+	if k.at != nil {
+		return k.at
+	}
+	order := k.cell.inOrder()
+	for _, each := range order {
+		if !k.askedInRound[each] {
+			return each
+		}
+	}
+	k.askedInRound = map[*replica]bool{}
+	return order[0]
+}
+
+func (k *call) send(at *replica, isProbe bool) {
+	if k.isPoll && k.Wait > 0 && len(k.open) > 0 {
+		// The caller needs a response at once now.
 		k.Wait = 0
 		k.template, _ = prepare(k.Request)
 	}
-	hold := k.Wait + shorter(time.Duration(k.template.ContentLength)*time.Second/bytesASecond, k.timeout/2)
+	a := &attempt{replica: at, started: time.Now(), wait: k.Wait, timeout: k.attemptTimeout(), isProbe: isProbe}
+	a.isKeepAlive, a.isStale = k.isKeepAlive, strings.Contains(k.Path, "consistency=stale")
+	a.hold = k.Wait + shorter(time.Duration(k.template.ContentLength)*time.Second/bytesASecond, k.timeout/2)
+	if k.isPoll && k.Wait > 0 {
+		a.hold += shorter(pollGrace, a.timeout)
+	}
 	left := k.deadline - since(k.started)
 	if k.at != nil {
 		left, k.asks = k.timeout, false
 	}
 	limit := left + time.Second
-	for earlier := range k.open {
+	for _, earlier := range k.open {
 		// The first attempt at an address is the first to be answered. Its copies must not use up sockets in an outage.
-		if earlier.replica == at && k.isKeepAlive {
-			limit = shorter(limit, hold+2*k.pace.moment())
-		} else if earlier.replica == at {
-			limit = shorter(limit, hold+longer(2*k.pace.moment(), since(k.started)))
+		if earlier.replica == at {
+			limit = shorter(limit, a.hold+2*k.cell.detector.overdue(a))
 		}
 	}
 	ctx, cancel := context.WithTimeout(k.allowed, limit)
@@ -181,8 +273,8 @@ func (k *call) start(at *replica, isInDoubt bool) *attempt {
 	// A replica without a leader must say so before the call ends.
 	serverMs := longer(time.Millisecond, shorter(shorter(left, k.timeout)*3/4, time.Minute)).Milliseconds()
 	request.Header.Set("Lockservice-Timeout-Ms", strconv.FormatInt(serverMs, 10))
-	a := &attempt{replica: at, started: time.Now(), wait: k.Wait, hold: hold, cancel: cancel, isInDoubt: isInDoubt}
-	k.open[a] = true
+	a.cancel, k.open, k.askedInRound[at], k.retry = cancel, append(k.open, a), true, nil
+	k.due = since(k.started) + a.hold + k.cell.detector.late(a)
 	count.Attempts.Add(1)
 	go func() {
 		a.send(request)
@@ -192,12 +284,17 @@ func (k *call) start(at *replica, isInDoubt bool) *attempt {
 		case <-k.over:
 		}
 	}()
-	return a
 }
 
 // isFinal says whether the attempt has the result of the call. After a failure, it plans the next attempt.
 func (k *call) isFinal(a *attempt) bool {
-	delete(k.open, a)
+	isLatest := a == k.open[len(k.open)-1]
+	for i, each := range k.open {
+		if each == a {
+			k.open = append(k.open[:i], k.open[i+1:]...)
+			break
+		}
+	}
 	refusal, _ := a.err.(*Error)
 	pause, isRejected := time.Duration(0), false
 	if a.response != nil {
@@ -222,11 +319,7 @@ func (k *call) isFinal(a *attempt) bool {
 	case a.response.Status >= 500 && a.response.Status != http.StatusInsufficientStorage:
 		k.mayBeDone = k.mayBeDone || k.isWrite
 	default:
-		k.overtake(a)
 		k.cell.served(a)
-		if !k.isKeepAlive {
-			k.cell.lastCall.stamp()
-		}
 		// Only a change ends a wait early.
 		if k.isWrite || k.isKeepAlive || since(a.started) < a.wait {
 			k.cell.lastProgress.stamp()
@@ -235,33 +328,42 @@ func (k *call) isFinal(a *attempt) bool {
 			return true
 		}
 		k.refusal = refusal
-		k.stop()
+		k.stop(a)
 		return false
 	}
-	k.retry(a, pause, isRejected)
+	k.cell.failed(a.replica)
+	k.cell.detector.suspect(a)
+	k.failures++
+	k.asks = k.asks && !(k.isPoll && k.Wait > 0)
+	// Credentials that have worked may be renewed in a moment. Others are wrong.
+	if isRejected && k.failures >= len(k.cell.inOrder()) && !k.cell.wasAccepted.Load() {
+		k.stop(a)
+	} else if isLatest && k.retry == nil {
+		k.backOff(a, pause)
+	}
 	return false
 }
 
-// stop gives the open attempts a moment more, because they may settle the outcome.
-func (k *call) stop() {
-	k.asks, k.deadline = false, shorter(k.deadline, since(k.started)+k.pace.moment())
+// stop sends nothing more, but gives the open attempts time, because they may settle the outcome.
+func (k *call) stop(ended *attempt) {
+	k.asks, k.deadline = false, shorter(k.deadline, since(k.started)+k.cell.detector.overdue(ended))
 }
 
-func (k *call) retry(failed *attempt, pause time.Duration, isRejected bool) {
-	k.cell.failed(failed.replica)
-	k.awaited, k.failed, k.asks = nil, failed, k.asks && !(k.isPoll && k.Wait > 0)
-	if k.failures++; k.failures >= len(k.order) {
-		// Credentials that have worked may be renewed in a moment. Others are wrong.
-		if isRejected && !k.cell.wasAccepted.Load() {
-			k.stop()
-		}
-		pause = longer(pause, k.cell.own.pause(backoff(k.failures-len(k.order))))
+func (k *call) backOff(failed *attempt, pause time.Duration) {
+	if beyondFirstRound := k.failures - len(k.cell.inOrder()); beyondFirstRound >= 0 {
+		pause = longer(pause, k.cell.own.pause(backoff(beyondFirstRound)))
 	}
+	now, left := since(k.started), k.left()
+	k.retry = &retry{failed: failed, notBefore: now + pause, lastChance: k.deadline}
 	if k.isKeepAlive {
-		pause = shorter(pause, k.timeout/24)
+		k.retry.notBefore = now + shorter(pause, k.timeout/24)
+	} else if failed.metOverload() {
+		k.retry.pauseEnd = now + k.cell.overloadPause()
 	}
-	left := k.deadline - since(k.started)
-	k.due, k.asks = since(k.started)+shorter(pause, left/2), k.asks && left >= 50*time.Millisecond
+	if !k.hasMadeLastAttempt {
+		k.retry.lastChance = now + left - shorter(k.cell.detector.late(failed), left/2)
+	}
+	k.due, k.asks = shorter(k.retry.notBefore, k.retry.lastChance), k.asks && k.deadline-now >= 50*time.Millisecond
 }
 
 func (k *call) failure(ctx context.Context) error {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -26,13 +27,13 @@ type Request struct {
 
 	// timeout replaces that of the options.
 	timeout time.Duration
-	// A poll gets its waitMs from Wait, and a hedge of it does not wait. If it fails before that, its caller pauses.
+	// A poll gets its waitMs from Wait, and does not wait when it is sent again. If it fails before that, its caller pauses.
 	isPoll      bool
 	isKeepAlive bool
 	// ack is the last event that a keep-alive confirms. sent gets the start of the attempt that has the answer.
 	ack  int64
 	sent *time.Time
-	// at is the replica for a trial, which has one attempt and ends when that is late.
+	// at is the replica for a trial, which has one attempt and ends at the attempt timeout.
 	at *replica
 	// A release goes on when Close has ended all other calls.
 	isRelease bool
@@ -58,6 +59,8 @@ const mostAtOnce = 32
 // brief is how long a caller who has no time left still waits for an answer, on a quick line.
 const brief = 1800 * time.Millisecond
 
+const firstOverloadPause, maxOverloadPause = time.Second, 5 * time.Second
+
 // turns has an element for each request that is under way.
 type turns chan struct{}
 
@@ -79,19 +82,22 @@ func (t turns) giveBack() {
 
 // cell has what all calls of a client share.
 type cell struct {
-	options Options
-	members *members
-	own     *ownCell
-	budget  budget
-	names   names
+	options  Options
+	members  *members
+	own      *ownCell
+	detector *failureDetector
+	names    names
 	// Close first ends serving, and with it all calls but the releases. Then it ends sending.
 	serving, sending         context.Context
 	stopServing, stopSending context.CancelFunc
 	// Keep-alives never wait behind calls.
 	calls, keepAlives turns
-	// current is the replica at which a call begins, and roundTrip how long answers have lately taken.
-	current     atomic.Pointer[replica]
-	roundTrip   atomic.Int64
+	// current is the replica at which a call begins.
+	current atomic.Pointer[replica]
+	// running has the calls in progress as its keys.
+	running sync.Map
+	// rejections counts the calls for which the cell was too busy since lastCall.
+	rejections  atomic.Int32
 	wasAccepted atomic.Bool
 	// The last answer to any call but a keep-alive, and the last that needed a leader.
 	lastCall, lastProgress instant
@@ -106,26 +112,54 @@ func newCell(options Options) *cell {
 	c.sending, c.stopSending = context.WithCancel(context.Background())
 	c.serving, c.stopServing = context.WithCancel(c.sending)
 	c.members = newMembers(c)
+	c.detector = &failureDetector{cell: c, suspects: map[*replica]time.Time{}}
 	c.current.Store(c.members.usable[0])
 	c.lastProgress.stamp()
 	return c
 }
 
-// served keeps the client with a replica that answers other calls, because a move costs connections.
+// served takes note of a final response. Even an overloaded cell serves keep-alives.
 func (c *cell) served(a *attempt) {
 	if !c.wasAccepted.Swap(true) {
 		go c.members.follow()
 	}
-	if c.current.Load().heard.get().Before(a.started) {
-		c.current.Store(a.replica)
+	if !a.isKeepAlive {
+		c.lastCall.stamp()
+		c.rejections.Store(0)
 	}
-	c.budget.add(forEachAnswer)
-	if took, before := since(a.started)-a.wait, time.Duration(c.roundTrip.Load()); took >= 0 {
-		c.roundTrip.Store(int64(longer(took, (before+took)/2)))
-	} else {
-		// A wait that a change has ended gives only an upper bound. A follower may get no other answers.
-		c.roundTrip.Store(int64(shorter(before, since(a.started))))
+	c.detector.responded(a)
+}
+
+// A departure tells the calls that the client has left for another replica or connection.
+type departure struct {
+	next    *replica
+	follows func(waiting *attempt) bool
+}
+
+// leave leaves the replica in use for next, which has just responded, so its connection is open. New calls go there. A
+// waiting call is sent there too, with its idempotency key, if follows accepts its attempt.
+func (c *cell) leave(next *replica, follows func(waiting *attempt) bool) {
+	c.current.Store(next)
+	c.running.Range(func(each, _ any) bool {
+		select {
+		case each.(*call).departures <- departure{next, follows}:
+		default:
+		}
+		return true
+	})
+}
+
+func (c *cell) inOrder() []*replica {
+	return c.members.from(c.current.Load())
+}
+
+// overloadPause doubles with each rejection in a row of any call.
+func (c *cell) overloadPause() time.Duration {
+	earlier := int(c.rejections.Add(1)) - 1
+	if earlier == 0 {
+		return 0
 	}
+	return doubled(firstOverloadPause, maxOverloadPause, earlier-1)
 }
 
 func (c *cell) token() string {
@@ -147,6 +181,7 @@ func (c *cell) stop() {
 	c.stopSending()
 	for _, each := range c.members.from(nil) {
 		each.transport.CloseIdleConnections()
+		each.channels.sendClose()
 	}
 }
 
@@ -165,12 +200,12 @@ func (c *cell) isTemporary(err error) bool {
 
 // answerTime is how long an answer may take.
 func (c *cell) answerTime() time.Duration {
-	return longer(brief, 3*time.Duration(c.roundTrip.Load()))
+	return longer(brief, 3*c.detector.responseTime())
 }
 
 // patience is the silence after which a wait calls the cell unavailable. In a busy cell, some answers take much longer than the last.
 func (c *cell) patience() time.Duration {
-	return longer(brief, 10*time.Duration(c.roundTrip.Load()))
+	return longer(brief, 10*c.detector.responseTime())
 }
 
 // within cuts a time short for a wait with this limit, if any. A cell that makes progress is only busy or far away.

@@ -171,7 +171,7 @@ func (c *channel) exchange(a *attempt, request *http.Request) (*Response, error)
 	case <-request.Context().Done():
 		c.mutex.Lock()
 		defer c.mutex.Unlock()
-		c.isRetired = c.isRetired || a.lateBy() >= c.timeout && c.heard.get().Before(a.started)
+		c.isRetired = c.isRetired || a.delay() >= c.timeout && c.heard.get().Before(a.started)
 		if c.pending[id] != nil {
 			c.socket.send(textFrame, message{Cancel: id}.text())
 			c.end(id, nil)

@@ -57,7 +57,7 @@ type opening struct {
 
 func (s *channels) exchange(a *attempt, request *http.Request, token string) (*Response, error) {
 	for ctx := request.Context(); ctx.Err() == nil; {
-		open, awaited := s.get(token, isKeepAlive(request), a.isInDoubt)
+		open, awaited := s.get(token, isKeepAlive(request), a.isProbe)
 		waits := awaited != nil
 		if waits {
 			select {
@@ -91,7 +91,7 @@ func (s *channels) usable(isKeepAlive bool) *channel {
 }
 
 // get returns the channel, or the race that the attempt must wait for. It returns neither if plain HTTP must do.
-func (s *channels) get(token string, isKeepAlive, isInDoubt bool) (*channel, *race) {
+func (s *channels) get(token string, isKeepAlive, isProbe bool) (*channel, *race) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if since(s.wasThin.get()) < onThinLine {
@@ -105,7 +105,7 @@ func (s *channels) get(token string, isKeepAlive, isInDoubt bool) (*channel, *ra
 		// A lost packet or a dead machine holds up no further attempt. This costs the cell no handshake yet.
 		s.open()
 	}
-	if open := s.usable(isKeepAlive); s.race == nil || s.httpWorks || open != nil && !isInDoubt {
+	if open := s.usable(isKeepAlive); s.race == nil || s.httpWorks || open != nil && !isProbe {
 		return open, nil
 	}
 	s.race.waiters++
@@ -118,11 +118,11 @@ func (s *channels) result(ended *race, isKeepAlive bool) (*channel, error) {
 	return s.usable(isKeepAlive), ended.err
 }
 
-// replace opens another connection, unless the silent channel has a successor already.
-func (s *channels) replace(silent *channel) {
+// reconnect opens a further connection beside the channel. It opens one beside an unfinished handshake only if isUrgent.
+func (s *channels) reconnect(isUrgent bool) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if s.race != nil || silent != nil && silent == s.current {
+	if s.race != nil && isUrgent || s.race == nil && s.usable(true) != nil {
 		s.open()
 	}
 }
@@ -145,6 +145,16 @@ func (s *channels) stopWaiting(r *race, isNeedless bool) {
 	defer s.mutex.Unlock()
 	if r.waiters--; isNeedless && r == s.race && r.waiters == 0 && !r.isSecured.Load() {
 		s.endRace(nil)
+	}
+}
+
+// sendClose lets the channel end in an orderly way, even if the program exits right after it has closed the client.
+func (s *channels) sendClose() {
+	s.mutex.Lock()
+	current := s.current
+	s.mutex.Unlock()
+	if current != nil {
+		current.socket.sendClose()
 	}
 }
 
@@ -200,9 +210,11 @@ func (s *channels) connect(r *race, o *opening, token string) (_ *channel, httpF
 	lives, end := context.WithCancel(cell.sending)
 	// Either the context or the greeting settles the connection's fate.
 	var isSettled atomic.Bool
+	var socket *webSocket
 	go func() {
 		if <-ctx.Done(); isSettled.Swap(true) {
 			<-lives.Done()
+			socket.sendClose()
 		}
 		end()
 		conn.Close()

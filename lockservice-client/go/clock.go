@@ -48,9 +48,13 @@ func longer(a, b time.Duration) time.Duration {
 
 // backoff is the pause after so many failures in a row. It varies, so that clients do not return all at once.
 func backoff(failures int) time.Duration {
-	longest := 2 * time.Second
-	if failures < 7 {
-		longest = 25 * time.Millisecond << failures
+	return doubled(25*time.Millisecond, 2*time.Second, failures)
+}
+
+func doubled(first, limit time.Duration, times int) time.Duration {
+	longest := limit
+	if times < 10 {
+		longest = shorter(first<<times, limit)
 	}
 	return longest/2 + upTo(longest/2)
 }

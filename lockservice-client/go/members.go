@@ -121,7 +121,7 @@ func (m *members) spread(order *spreader) {
 	current := m.cell.current.Load()
 	for _, each := range order.preferredTo(current, m.from(nil)) {
 		// A client that was given a proxy does not trade it for a replica, or the other way round.
-		isWorthIt := m.lists(each) == m.lists(current) && time.Duration(m.cell.roundTrip.Load()) < late
+		isWorthIt := m.lists(each) == m.lists(current) && m.cell.detector.responseTime() < late
 		if isWorthIt && order.isNear(m.following, each, current) && m.moveTo(each) {
 			return
 		}
@@ -132,7 +132,7 @@ func (m *members) spread(order *spreader) {
 func (m *members) moveTo(at *replica) bool {
 	_, err := m.cell.do(m.following, Request{Method: "GET", Path: "/v1/cell/replicas", at: at})
 	if err == nil {
-		m.cell.current.Store(at)
+		m.cell.leave(at, func(*attempt) bool { return false })
 	}
 	return err == nil
 }

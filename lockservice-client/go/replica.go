@@ -7,17 +7,11 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 )
 
-const (
-	// A connection without requests is closed after this time.
-	idleTime = 30 * time.Second
-	// The longest time between two replacements of a silent connection.
-	longestSpacing = 10 * time.Second
-)
+// A connection without requests is closed after this time.
+const idleTime = 30 * time.Second
 
 // A replica has the connections to one address. That may be a proxy with several replicas behind it.
 type replica struct {
@@ -27,14 +21,8 @@ type replica struct {
 	channels  *channels
 	transport *http.Transport
 	dials     turns
-	// heard is when it has last served a call, and overtaken when a hedge was last served in its place.
-	heard, overtaken instant
-	// isHedged says that it has got a hedge, and has served nothing since.
-	isHedged atomic.Bool
-
-	mutex sync.Mutex
-	// The first replacement of a connection since it was heard, and the last.
-	firstReplaced, lastReplaced time.Time
+	// heard is when it has last served a call other than a stale read.
+	heard instant
 }
 
 func newReplica(c *cell, address string) *replica {
@@ -51,26 +39,17 @@ func newReplica(c *cell, address string) *replica {
 }
 
 func (r *replica) served(a *attempt) {
-	r.heard.stamp()
-	r.isHedged.Store(false)
-	r.channels.confirm(a.channel.Load())
+	if !a.isStale {
+		r.heard.stamp()
+		r.channels.confirm(a.channel.Load())
+	}
 }
 
-// replace lets further attempts use another connection than this one did. It does so ever more rarely, because a fleet
-// must not keep a cell without a leader busy with handshakes.
-func (r *replica) replace(silent *attempt, addresses int, least time.Duration) {
-	r.mutex.Lock()
-	defer r.mutex.Unlock()
-	if !r.firstReplaced.After(r.heard.get()) {
-		r.firstReplaced = time.Now()
-	}
-	spacing := time.Duration(addresses) * longer(least, r.lastReplaced.Sub(r.firstReplaced)/4)
-	if since(r.lastReplaced) >= shorter(spacing, longestSpacing) {
-		r.lastReplaced = time.Now()
-		r.dialer.turn.Add(1)
-		r.transport.CloseIdleConnections()
-		r.channels.replace(silent.channel.Load())
-	}
+// reconnect lets further attempts use new connections.
+func (r *replica) reconnect(isUrgent bool) {
+	r.dialer.turn.Add(1)
+	r.transport.CloseIdleConnections()
+	r.channels.reconnect(isUrgent)
 }
 
 // exchange uses plain HTTP for what no channel can carry.

@@ -322,7 +322,7 @@ func (s *Session) waitOfKeepAlive() (wait time.Duration, counted int32) {
 // spare says for how long the next keep-alive can be put off.
 func (s *Session) spare() time.Duration {
 	c := s.client.cell
-	return s.lease() - time.Duration(c.roundTrip.Load()) - c.options.Lease/2
+	return s.lease() - c.detector.responseTime() - c.options.Lease/2
 }
 
 // putOff ends early if the session enters a queue.

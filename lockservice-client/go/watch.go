@@ -54,7 +54,7 @@ func (w *watch[T]) run(ctx context.Context, name string, changed func(T) error) 
 				}
 			}
 			// In a slow cell the next poll takes several changes at once, so that watches do not crowd out keep-alives.
-			sleep(polling, shorter(2*time.Duration(c.cell.roundTrip.Load()), poll))
+			sleep(polling, shorter(2*c.cell.detector.responseTime(), poll))
 		case err != nil && seen == nil:
 			if !c.starts.outlasts(w, err) {
 				return err

@@ -13,21 +13,26 @@ import (
 	"net/http"
 	"net/url"
 	"sync"
+	"time"
 )
 
 // These constants are from RFC 6455.
 const (
-	acceptSuffix = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
-	textFrame    = 1
-	closeFrame   = 8
-	pingFrame    = 9
-	pongFrame    = 10
-	finalBit     = 0x80
-	maskBit      = 0x80
-	longLength   = 126
+	acceptSuffix  = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
+	textFrame     = 1
+	closeFrame    = 8
+	pingFrame     = 9
+	pongFrame     = 10
+	finalBit      = 0x80
+	maskBit       = 0x80
+	longLength    = 126
+	normalClosure = 1000
 )
 
 const largestMessage = 32 << 10
+
+// A frozen replica reads nothing, so a Close frame gets only this long to be written.
+const maxCloseTime = 100 * time.Millisecond
 
 // A webSocket carries the text messages of a channel. One goroutine may read, and any may send.
 type webSocket struct {
@@ -39,6 +44,8 @@ type webSocket struct {
 	mutex     sync.Mutex
 	unsent    []byte
 	isWriting bool
+	// closed is set when the Close frame is queued, and closed when that frame is written.
+	closed chan struct{}
 }
 
 // upgrade returns only the status if the other side does not agree, and 0 if it sends none.
@@ -77,9 +84,27 @@ func randomBytes(count int) []byte {
 
 // send never waits, because a frozen replica reads nothing.
 func (w *webSocket) send(kind byte, payload []byte) {
-	mask := randomBytes(4)
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
+	if w.closed == nil {
+		w.queue(kind, payload)
+	}
+}
+
+// sendClose writes the Close frame once. That frame also answers a Close frame from the other side.
+func (w *webSocket) sendClose() {
+	w.mutex.Lock()
+	if w.closed == nil {
+		w.closed = make(chan struct{})
+		w.conn.SetWriteDeadline(time.Now().Add(maxCloseTime))
+		w.queue(closeFrame, binary.BigEndian.AppendUint16(nil, normalClosure))
+	}
+	w.mutex.Unlock()
+	<-w.closed
+}
+
+func (w *webSocket) queue(kind byte, payload []byte) {
+	mask := randomBytes(4)
 	if len(payload) < longLength {
 		w.unsent = append(w.unsent, finalBit|kind, maskBit|byte(len(payload)))
 	} else {
@@ -99,10 +124,13 @@ func (w *webSocket) send(kind byte, payload []byte) {
 func (w *webSocket) write() {
 	for {
 		w.mutex.Lock()
-		bytes := w.unsent
+		bytes, closed := w.unsent, w.closed
 		w.unsent, w.isWriting = nil, len(bytes) > 0
 		w.mutex.Unlock()
 		if len(bytes) == 0 {
+			if closed != nil {
+				close(closed)
+			}
 			return
 		}
 		w.conn.Write(bytes)

@@ -4,10 +4,16 @@
 const { stopwatch } = require('./clock.js');
 
 class Attempt {
+    sentMs = performance.now();
     elapsed = stopwatch();
     /** How long the cell may keep it, and how long it may take even on a quick line. */
     waitMs = 0;
     holdMs = 0;
+    /** The attempt timeout, which begins when the response is due. */
+    timeoutMs = 0;
+    isKeepAlive = false;
+    /** Even a replica that is cut off from its cell responds to a stale read. */
+    isStale = false;
     isSent = false;
     isTimedOut = false;
     /** Whether the replica's certificate was refused. */
@@ -21,14 +27,22 @@ class Attempt {
     /** One that has a connection ends by itself, unless `isForced`, because cancelling it destroys an HTTP connection. @type {(isForced?: boolean) => void} */
     withdraw = () => {};
 
-    /** @param {import('./replica.js').Replica} replica @param {boolean} isInDoubt it would rather wait for a new connection than use the present one */
-    constructor(replica, isInDoubt) {
+    /** @param {import('./replica.js').Replica} replica @param {boolean} isProbe a probe waits for a connection that is being opened, even if an older one exists */
+    constructor(replica, isProbe) {
         this.replica = replica;
-        this.isInDoubt = isInDoubt;
+        this.isProbe = isProbe;
     }
 
-    lateByMs() {
-        return this.elapsed() - this.holdMs;
+    /** The time since the response was due, or since its last part arrived. A keep-alive must not wait behind a long response. */
+    delayMs() {
+        return Math.min(this.elapsed() - this.holdMs, this.isKeepAlive ? Infinity : this.sinceProgress());
+    }
+
+    /** Whether this attempt went to the same address as the other, and on its channel or after it. @param {Attempt} other */
+    sharesConnection({ replica, sentMs, channel }) {
+        return (
+            this.replica === replica && (this.sentMs >= sentMs || (channel !== undefined && this.channel === channel))
+        );
     }
 }
 

@@ -2,13 +2,13 @@
 // One call, which outlasts the failure of replicas and runs only once. docs/reference/failover.md has the rules.
 
 const { randomUUID } = require('node:crypto');
+const { Attempt } = require('./attempt.js');
 const { backoffMs, pause, stopwatch } = require('./clock.js');
+const { MIN_RECONNECT_MS } = require('./detector.js');
 const { LockServiceError, OutcomeUnknownError, hasCode, unavailable } = require('./errors.js');
-const { Hedging } = require('./hedging.js');
-const { Pace } = require('./pace.js');
 
 /** @typedef {import('./index.d.ts').Reply} Reply */
-/** @typedef {import('./attempt.js').Attempt} Attempt */
+/** @typedef {import('./replica.js').Replica} Replica */
 
 /** A body gets the time that it needs on a thin line. Copies would only slow it down. */
 const BYTES_A_MS = 8;
@@ -16,23 +16,41 @@ const BYTES_A_MS = 8;
 /** The cell remembers an idempotency key for ten minutes. */
 const REPEATABLE_MS = 540_000;
 
+const MAX_ATTEMPT_TIMEOUT_MS = 3_000;
+
+/** The response to a long poll is due this long after its wait. An idle fleet then opens few connections in vain. */
+const POLL_GRACE_MS = 700;
+
+/** A call that is late or backs off checks this often whether it may be sent again. */
+const CHECK_MS = 100;
+
 /** These refusals concern only one attempt. Another one without a reply may still have been executed. */
 const OF_ONE_ATTEMPT = /^(410|413|429|507)|not-found|cannot-roll-back|change-in-progress|quorum-at-risk|replica-/;
 
 /** For all clients of this process. The tests of a fleet see here how much load the retries add. */
 const COUNT = { calls: 0, attempts: 0 };
 
-/** An attempt that is late goes on beside the next, so a slow line only costs its own time. */
+/** A late attempt stays open, and the failure detector decides whether the call is sent again. */
 class Call {
     #cell;
     #request;
     #options;
     #isWrite;
     #mayBeDone;
-    #pace;
-    #hedging;
-    #open;
-    #lookMs = 0;
+    #attemptTimeoutMs;
+    /** The oldest comes first. @type {Attempt[]} */
+    #open = [];
+    /** @type {Set<Replica>} */
+    #askedInRound = new Set();
+    /**
+     * The retry is due at `notBeforeMs`. After an overload it waits until `pauseEndMs`, unless the cell serves another call. If the
+     * pause does not fit, the call makes one last attempt at `lastChanceMs`.
+     * @type {{failed: Attempt, notBeforeMs: number, pauseEndMs: number, lastChanceMs: number} | undefined}
+     */
+    #retry;
+    #hasMadeLastAttempt = false;
+    /** @type {{next: Replica, follows(waiting: Attempt): boolean} | undefined} */
+    #departure;
     /** These times count from the start. */
     #nowMs = stopwatch();
     #dueMs = 0;
@@ -62,10 +80,11 @@ class Call {
         this.#isWrite = !['GET', 'HEAD'].includes(request.method) && !isKeepAlive;
         this.#mayBeDone = this.#isWrite && 'idempotency-key' in request.headers;
         if (this.#isWrite) request.headers['idempotency-key'] ??= randomUUID();
-        this.#pace = new Pace(cell, timeoutMs, isKeepAlive);
-        this.#deadlineMs = at ? this.#pace.momentMs() : Math.min(waitMs + timeoutMs, REPEATABLE_MS);
-        this.#hedging = new Hedging(cell, this.#pace, at ? [at] : cell.inOrder());
-        this.#open = this.#hedging.open;
+        // The timeout of a keep-alive is the lease.
+        this.#attemptTimeoutMs = isKeepAlive
+            ? Math.min(MAX_ATTEMPT_TIMEOUT_MS, timeoutMs / 6) / 2
+            : Math.min(MAX_ATTEMPT_TIMEOUT_MS, timeoutMs / 3);
+        this.#deadlineMs = at ? this.#attemptTimeoutMs : Math.min(waitMs + timeoutMs, REPEATABLE_MS);
     }
 
     leftMs() {
@@ -74,14 +93,28 @@ class Call {
 
     run() {
         COUNT.calls++;
-        // A connection that is being made keeps the program running, so the checks end with the call.
-        return this.#attempt().finally(() => this.#checks.forEach((end) => end()));
+        this.#cell.running.add(this);
+        return this.#attempt().finally(() => {
+            this.#cell.running.delete(this);
+            // A connection that is being made keeps the program running, so the checks end with the call.
+            this.#checks.forEach((end) => end());
+        });
+    }
+
+    /** See `leave` of the cell. @param {Replica} next @param {(waiting: Attempt) => boolean} follows */
+    follow(next, follows) {
+        if (!this.#open.some(follows)) return;
+        this.#departure = { next, follows };
+        this.#woken.abort(next);
     }
 
     async #attempt() {
         const { signal, isBackground } = this.#options;
-        while (this.leftMs() > 0 && (this.#asks || this.#open.size > 0) && !signal?.aborted) {
-            if (this.#asks && this.#nowMs() >= this.#dueMs) this.#ask();
+        while (this.leftMs() > 0 && (this.#asks || this.#open.length > 0) && !signal?.aborted) {
+            const [departure, latest] = [this.#departure, this.#open.at(-1)];
+            this.#departure = undefined;
+            if (this.#asks && !this.#retry && latest && departure?.follows(latest)) this.#send(departure.next);
+            else if (this.#asks && this.#nowMs() >= this.#dueMs) this.#ask();
             const untilMs = this.#asks ? Math.min(this.#dueMs, this.#deadlineMs) : this.#deadlineMs;
             await pause(Math.min(untilMs - this.#nowMs(), this.leftMs()), [signal, this.#woken.signal], isBackground);
             // After code that has blocked the event loop, timers run before the replies that have come meanwhile.
@@ -101,47 +134,76 @@ class Call {
         throw this.#failure();
     }
 
-    /** An attempt has failed or is late, so the replicas may have been replaced. */
-    #lookFurther() {
-        const { members } = this.#cell;
-        this.#checks.push(...members.checkNew());
-        const { order } = this.#hedging;
-        order.unshift(...members.usable.filter((each) => !order.includes(each)));
-    }
-
+    /** Sends the next attempt if one is due, and says when to ask again. */
     #ask() {
-        const options = this.#options;
-        const isFirst = this.#open.size + this.#failures === 0;
-        if (!isFirst) this.#lookFurther();
-        const attempt = this.#hedging.next(this.leftMs());
-        this.#lookMs = attempt ? 0 : this.#pace.lookMs(this.#lookMs);
-        if (!attempt) return void (this.#dueMs = this.#nowMs() + this.#lookMs);
-        // The wait is over, so a hedge asks for an answer at once.
-        if (options.isPoll && !isFirst) options.waitMs = 0;
-        attempt.waitMs = options.waitMs;
-        attempt.holdMs = options.waitMs + Math.min(this.#request.body.length / BYTES_A_MS, options.timeoutMs / 2);
-        const isInNoHurry = options.isPoll && isFirst;
-        this.#dueMs = this.#nowMs() + attempt.holdMs + (isInNoHurry ? this.#pace.momentMs() : this.#pace.lateMs());
-        this.#asks = !options.at;
-        this.#start(attempt);
+        const [{ members, detector, sinceCallMs }, retry, nowMs] = [this.#cell, this.#retry, this.#nowMs()];
+        this.#dueMs = nowMs + CHECK_MS;
+        // The replicas may have been replaced.
+        if (this.#askedInRound.size > 0) this.#checks.push(...members.checkNew());
+        if (!retry) return this.#open.length > 0 ? this.#check() : this.#send(this.#nextReplica());
+        const { failed, notBeforeMs, pauseEndMs, lastChanceMs } = retry;
+        if (nowMs < notBeforeMs || (nowMs < pauseEndMs && sinceCallMs() >= failed.elapsed())) {
+            this.#dueMs = Math.min(Math.max(this.#dueMs, notBeforeMs), lastChanceMs);
+            if (nowMs < lastChanceMs) return;
+            this.#hasMadeLastAttempt = true;
+        }
+        // Behind a proxy, only a new connection can lead to another replica.
+        const needsProbe = ['no-leader', 'too-stale'].includes(failed.code) && !members.lists(failed.replica);
+        const probed = needsProbe ? detector.probe(failed, MIN_RECONNECT_MS) : undefined;
+        this.#send(probed ?? this.#nextReplica(), probed !== undefined);
     }
 
-    /** @param {Attempt} attempt */
-    #start(attempt) {
-        const { waitMs, timeoutMs, isPoll, isKeepAlive, ack, at } = this.#options;
-        const { replica, holdMs } = attempt;
+    /** A late call waits for the detector. It repeats by itself only if it is overdue at a replica that responds to other calls. */
+    #check() {
+        const [{ detector, own }, open] = [this.#cell, this.#open];
+        const latest = open[open.length - 1];
+        const delayMs = Math.min(...open.map((each) => each.delayMs()));
+        const silenceMs = Math.min(...open.map((each) => each.replica.silenceMs()));
+        for (const each of open) if (each.delayMs() >= detector.overdueMs(each)) own.missed(each.replica.address);
+        const lateMs = detector.lateMs(latest);
+        const overdueMs = detector.overdueMs(latest) * 2 ** (latest.isKeepAlive ? 0 : open.length - 1);
+        if (delayMs < lateMs) this.#dueMs = this.#nowMs() + lateMs - delayMs;
+        else if (delayMs >= overdueMs && silenceMs < delayMs) this.#send(this.#nextReplica());
+        // The longer a call has waited while others were served, the less a short silence means.
+        else if (silenceMs >= Math.max(lateMs, open[0].delayMs() / 2)) {
+            const probed = detector.probe(latest, lateMs);
+            if (probed) this.#send(probed, true);
+        }
+    }
+
+    /** Returns each replica once in a round. */
+    #nextReplica() {
+        const order = this.#cell.inOrder();
+        const unasked = this.#options.at ?? order.find((each) => !this.#askedInRound.has(each));
+        if (!unasked) this.#askedInRound.clear();
+        return unasked ?? order[0];
+    }
+
+    /** @param {Replica} replica */
+    #send(replica, isProbe = false) {
+        // The caller of a poll needs a response at once now.
+        if (this.#options.isPoll && this.#open.length > 0) this.#options.waitMs = 0;
+        const { waitMs, timeoutMs, isPoll, isKeepAlive = false, ack, at } = this.#options;
+        const graceMs = isPoll && waitMs > 0 ? Math.min(POLL_GRACE_MS, this.#attemptTimeoutMs) : 0;
+        const holdMs = waitMs + graceMs + Math.min(this.#request.body.length / BYTES_A_MS, timeoutMs / 2);
+        const isStale = this.#request.path.includes('consistency=stale');
+        const attempt = new Attempt(replica, isProbe);
+        Object.assign(attempt, { waitMs, holdMs, timeoutMs: this.#attemptTimeoutMs, isKeepAlive, isStale });
+        this.#dueMs = this.#nowMs() + holdMs + this.#cell.detector.lateMs(attempt);
+        [this.#asks, this.#retry] = [!at, undefined];
+        this.#askedInRound.add(replica);
         const what = { ...this.#request, headers: { ...this.#request.headers } };
         if (isKeepAlive) what.body = Buffer.from(JSON.stringify({ ack, waitMs }));
         else if (isPoll) what.path += `&waitMs=${waitMs}`;
         const leftMs = at ? timeoutMs : this.#deadlineMs - this.#nowMs();
         // The first attempt at an address is the first to be answered. Its copies must not use up sockets in an outage.
-        const isCopy = [...this.#open].some((each) => each.replica === replica);
-        const copyMs = holdMs + Math.max(2 * this.#pace.momentMs(), isKeepAlive ? 0 : this.#nowMs());
+        const isCopy = this.#open.some((each) => each.replica === replica);
+        const copyMs = holdMs + 2 * this.#cell.detector.overdueMs(attempt);
         const limitMs = Math.min(leftMs + 1_000, isCopy ? copyMs : Infinity);
         // A replica without a leader must say so before the call ends.
         const serverMs = Math.min(60_000, Math.floor(Math.min(leftMs, timeoutMs) * 0.75));
         what.headers['lockservice-timeout-ms'] = String(Math.max(1, serverMs));
-        this.#open.add(attempt);
+        this.#open.push(attempt);
         COUNT.attempts++;
         const end = (/** @type {Reply | Error} */ outcome) => {
             this.#outcomes.push([attempt, outcome]);
@@ -154,64 +216,73 @@ class Call {
 
     /** Returns the cell's answer or refusal. After any other outcome, it plans the next attempt. @param {Attempt} attempt @param {Reply | Error} outcome */
     #judge(attempt, outcome) {
-        this.#open.delete(attempt);
+        this.#open = this.#open.filter((each) => each !== attempt);
         if (outcome instanceof Error) {
             // That an attempt has run out of time tells less than any other failure.
             if (!attempt.isTimedOut) this.#last = outcome;
             this.#mayBeDone ||= this.#isWrite && attempt.isSent;
             // A timeout is no news, so it changes no plan.
-            if (attempt.isTimedOut && this.#open.size > 0) return undefined;
-            return this.#retry(attempt, 0, attempt.isRejected);
+            if (attempt.isTimedOut && this.#open.length > 0) return undefined;
+            return this.#failed(attempt, 0, attempt.isRejected);
         }
         const { status, headers, json } = outcome;
         const refusal = status >= 400 ? new LockServiceError(json.code, json.detail, { problem: json }) : undefined;
         this.#last = refusal;
         if (status === 401) {
             this.#mayBeDone ||= this.#isWrite && 'lockservice-outcome' in headers;
-            return this.#retry(attempt, 0, true);
+            return this.#failed(attempt, 0, true);
         } else if (hasCode(refusal, 'overloaded', 'rate-limited')) {
-            return this.#retry(attempt, 1_000 * Number(headers['retry-after'] ?? 0));
+            return this.#failed(attempt, 1_000 * Number(headers['retry-after'] ?? 0));
         } else if (status >= 500 && status !== 507) {
             this.#mayBeDone ||= this.#isWrite;
-            return this.#retry(attempt, 0);
+            return this.#failed(attempt, 0);
         }
-        this.#hedging.answered(attempt);
         this.#cell.served(attempt);
         this.#options.onAnswer?.(attempt.elapsed);
-        if (!this.#options.isKeepAlive) this.#cell.sinceCallMs = stopwatch();
         // Only a change ends a wait early.
         const isProgress = this.#isWrite || this.#options.isKeepAlive || attempt.elapsed() < attempt.waitMs;
         if (isProgress) this.#cell.sinceProgressMs = stopwatch();
         if (!refusal || !this.#isWrite || !OF_ONE_ATTEMPT.test(`${status} ${refusal.code}`)) return refusal ?? outcome;
         this.#refusal = refusal;
-        return this.#stop();
+        return this.#stop(attempt);
     }
 
-    /** The open attempts get a moment more, because they may settle the outcome. @returns {undefined} */
-    #stop() {
+    /** Sends nothing more, but gives the open attempts time, because they may settle the outcome. @param {Attempt} ended @returns {undefined} */
+    #stop(ended) {
         this.#asks = false;
-        this.#deadlineMs = Math.min(this.#deadlineMs, this.#nowMs() + this.#pace.momentMs());
+        this.#deadlineMs = Math.min(this.#deadlineMs, this.#nowMs() + this.#cell.detector.overdueMs(ended));
     }
 
     /** @param {Attempt} failed @param {number} pauseMs @returns {undefined} */
-    #retry(failed, pauseMs, isRejected = false) {
-        this.#cell.failed(failed.replica);
-        this.#hedging.failed(failed);
-        const rounds = ++this.#failures - this.#hedging.order.length;
-        if (rounds >= 0) {
-            // Credentials that have worked may be renewed in a moment. Others are wrong.
-            if (isRejected && !this.#cell.wasAccepted) this.#stop();
-            pauseMs = Math.max(pauseMs, this.#cell.own.pauseMs(backoffMs(rounds)));
-        }
-        const leftMs = this.#deadlineMs - this.#nowMs();
-        const { isKeepAlive, isPoll, waitMs, timeoutMs } = this.#options;
-        this.#dueMs = this.#nowMs() + Math.min(pauseMs, isKeepAlive ? timeoutMs / 24 : leftMs / 2);
-        this.#asks &&= leftMs >= 50 && !(isPoll && waitMs > 0);
+    #failed(failed, pauseMs, isRejected = false) {
+        const [cell, { isKeepAlive, isPoll, waitMs, timeoutMs }] = [this.#cell, this.#options];
+        const isOverload = ['overloaded', 'rate-limited', 'timed-out'].includes(failed.code);
+        cell.failed(failed.replica);
+        cell.detector.suspect(failed);
+        const beyondFirstRound = ++this.#failures - cell.members.usable.length;
+        const [nowMs, leftMs] = [this.#nowMs(), this.leftMs()];
+        this.#asks &&= !(isPoll && waitMs > 0);
+        // Credentials that have worked may be renewed in a moment. Others are wrong.
+        if (isRejected && beyondFirstRound >= 0 && !cell.wasAccepted) return this.#stop(failed);
+        // The latest attempt decides about the next step.
+        if (this.#retry || this.#open.some((each) => each.sentMs > failed.sentMs)) return;
+        if (beyondFirstRound >= 0) pauseMs = Math.max(pauseMs, cell.own.pauseMs(backoffMs(beyondFirstRound)));
+        const spareMs = this.#hasMadeLastAttempt
+            ? Infinity
+            : leftMs - Math.min(cell.detector.lateMs(failed), leftMs / 2);
+        this.#retry = {
+            failed,
+            notBeforeMs: nowMs + (isKeepAlive ? Math.min(pauseMs, timeoutMs / 24) : pauseMs),
+            pauseEndMs: isOverload && !isKeepAlive ? nowMs + cell.overloadPauseMs() : 0,
+            lastChanceMs: nowMs + spareMs,
+        };
+        this.#dueMs = Math.min(this.#retry.notBeforeMs, this.#retry.lastChanceMs);
+        this.#asks &&= this.#deadlineMs - nowMs >= 50;
     }
 
     #failure() {
         const { signal } = this.#options;
-        const mayBeDone = this.#mayBeDone || (this.#isWrite && [...this.#open].some((each) => each.isSent));
+        const mayBeDone = this.#mayBeDone || (this.#isWrite && this.#open.some((each) => each.isSent));
         this.#open.forEach((each) => each.withdraw(this.#isWrite));
         const last =
             this.#refusal ?? this.#last ?? new Error(`no complete answer within ${Math.round(this.#nowMs())} ms`);

@@ -1,9 +1,9 @@
 'use strict';
 // The cell, as the rest of the client sees it.
 
-const { Budget } = require('./budget.js');
 const { Call } = require('./call.js');
-const { anyOf, sharedController, stopwatch } = require('./clock.js');
+const { anyOf, backoffMs, sharedController, stopwatch } = require('./clock.js');
+const { FailureDetector } = require('./detector.js');
 const { discover, keepReturning } = require('./discovery.js');
 const { closed, hasCode } = require('./errors.js');
 const { Members } = require('./members.js');
@@ -13,8 +13,8 @@ const { Turns } = require('./turns.js');
 /**
  * @typedef {object} Timing
  * @property {number} [timeoutMs]
- * @property {boolean} [isPoll] The call adds its waitMs, and a hedge of it does not wait. If it fails before that, its caller pauses.
- * @property {Replica} [at] The replica for a trial, which has one attempt and ends when that is late.
+ * @property {boolean} [isPoll] The call adds its waitMs, and does not wait when it is sent again. If it fails before that, its caller pauses.
+ * @property {Replica} [at] The replica for a trial, which has one attempt and ends at the attempt timeout.
  * @property {boolean} [isKeepAlive]
  * @property {number} [ack] The last event that a keep-alive confirms.
  * @property {(elapsed: () => number) => void} [onAnswer] Gets the time since the start of the attempt that has the answer.
@@ -23,10 +23,14 @@ const { Turns } = require('./turns.js');
  * @property {(() => number) | undefined} [leftMs] The time until it must ask again. If none is left, its wait gives up.
  */
 /** @typedef {import('./index.d.ts').RequestOptions & Timing} Options */
+/** @typedef {import('./attempt.js').Attempt} Attempt */
 /** @typedef {import('./replica.js').Replica} Replica */
 
 /** How long a caller who has no time left still waits for an answer, on a quick line. */
 const BRIEF_MS = 1_800;
+
+const FIRST_OVERLOAD_PAUSE_MS = 1_000;
+const MAX_OVERLOAD_PAUSE_MS = 5_000;
 
 const TEMPORARY = [
     'unavailable',
@@ -58,9 +62,11 @@ class Cell {
     keepAlives = new Turns();
     /** Where a call begins. */
     current;
-    budget = new Budget();
-    /** How long answers have lately taken. */
-    roundTripMs = 0;
+    detector = new FailureDetector(this);
+    /** @type {Set<Call>} */
+    running = new Set();
+    /** The calls for which the cell was too busy since it last served one. */
+    #rejections = 0;
     /** The time since the answer to any call but a keep-alive, and the last that needed a leader. */
     sinceCallMs = stopwatch();
     sinceProgressMs = stopwatch();
@@ -88,12 +94,12 @@ class Cell {
 
     /** How long an answer may take. */
     answerMs() {
-        return Math.max(BRIEF_MS, 3 * this.roundTripMs);
+        return Math.max(BRIEF_MS, 3 * this.detector.roundTripMs);
     }
 
     /** The silence after which a wait calls the cell unavailable. In a busy cell, some answers take much longer than the last. */
     patienceMs() {
-        return Math.max(BRIEF_MS, 10 * this.roundTripMs);
+        return Math.max(BRIEF_MS, 10 * this.detector.roundTripMs);
     }
 
     /** @param {string} method @param {string} path @param {Options} options @returns {Promise<import('./index.d.ts').Reply>} */
@@ -118,19 +124,28 @@ class Cell {
         return this.members.from(this.current);
     }
 
-    /**
-     * The client stays with a replica that answers other calls, because a move costs connections.
-     * @param {import('./attempt.js').Attempt} attempt
-     */
-    served({ replica, elapsed, waitMs }) {
+    /** Takes note of a final response. Even an overloaded cell serves keep-alives. @param {Attempt} attempt */
+    served(attempt) {
         if (!this.wasAccepted) (this.settings.discoverReplicas ? discover : keepReturning)(this, this.#owner);
         this.wasAccepted = true;
-        if (this.current.silenceMs() >= elapsed()) this.current = replica;
-        this.budget.add();
-        const tookMs = elapsed() - waitMs;
-        if (tookMs >= 0) this.roundTripMs = Math.max(tookMs, (this.roundTripMs + tookMs) / 2);
-        // A wait that a change has ended gives only an upper bound. A follower may get no other answers.
-        else this.roundTripMs = Math.min(this.roundTripMs, elapsed());
+        if (!attempt.isKeepAlive) [this.sinceCallMs, this.#rejections] = [stopwatch(), 0];
+        this.detector.responded(attempt);
+    }
+
+    /**
+     * Leaves the replica in use for `next`, which has just responded, so its connection is open. New calls go there. A waiting call
+     * is sent there too, with its idempotency key, if `follows` accepts its attempt.
+     * @param {Replica} next @param {(waiting: Attempt) => boolean} follows
+     */
+    leave(next, follows) {
+        this.current = next;
+        this.running.forEach((each) => each.follow(next, follows));
+    }
+
+    /** Doubles with each rejection in a row of any call. */
+    overloadPauseMs() {
+        const earlier = this.#rejections++;
+        return earlier === 0 ? 0 : backoffMs(earlier - 1, FIRST_OVERLOAD_PAUSE_MS, MAX_OVERLOAD_PAUSE_MS);
     }
 
     /** @param {Replica} at */

@@ -52,7 +52,7 @@ async function* changes(sessions, { name, path }, given, read, { copy = structur
             sessions.starts.end(start);
             yield current[0];
             // In a slow cell the next poll takes several changes at once, so that watches do not crowd out keep-alives.
-            await pause(Math.min(2 * cell.roundTripMs, POLL_MS), [signal]);
+            await pause(Math.min(2 * cell.detector.roundTripMs, POLL_MS), [signal]);
         }
     } finally {
         sessions.starts.end(start);

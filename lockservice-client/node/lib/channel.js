@@ -46,7 +46,6 @@ function suitsChannel({ method, path, headers, body }) {
 const isCounted = (id) => id % 2 === 0;
 
 class Channel {
-    #socket;
     #frames;
     #timeoutMs;
     #limits = { windowBytes: 0, maxRequests: 0 };
@@ -67,7 +66,6 @@ class Channel {
     /** @param {import('node:net').Socket} socket @param {string} credentials those of its upgrade @param {number} timeoutMs how long it may be silent before it counts as dead */
     constructor(socket, credentials, timeoutMs) {
         this.credentials = credentials;
-        this.#socket = socket;
         this.#frames = new Frames(socket);
         this.#timeoutMs = timeoutMs;
         socket.on('data', (/** @type {Buffer} */ bytes) => {
@@ -100,7 +98,7 @@ class Channel {
         if (this.#pending.size > 0) return;
         if (!this.isRetired) return void this.#idle.refresh();
         clearTimeout(this.#idle);
-        this.#socket.destroy();
+        this.#frames.close();
     }
 
     /** @param {Exchange} exchange */
@@ -124,7 +122,7 @@ class Channel {
         attempt.sinceProgress = () => (this.#isInLongReply() ? this.#silenceMs() : Infinity);
         attempt.withdraw = (isForced) => {
             if (!isForced || !this.#pending.has(id)) return;
-            this.isRetired ||= attempt.lateByMs() >= this.#timeoutMs && this.#silenceMs() >= attempt.elapsed();
+            this.isRetired ||= attempt.delayMs() >= this.#timeoutMs && this.#silenceMs() >= attempt.elapsed();
             this.#frames.send(Buffer.from(JSON.stringify({ cancel: id })));
             this.#end(id);
             exchange.reject(new Error('withdrawn'));

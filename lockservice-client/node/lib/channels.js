@@ -65,7 +65,7 @@ class Channels {
             // A lost packet or a dead machine holds up no further attempt. This costs the cell no handshake yet.
             this.#open();
         }
-        const hasWay = this.#httpWorks || (this.#usable(exchange) && !exchange.attempt.isInDoubt);
+        const hasWay = this.#httpWorks || (this.#usable(exchange) && !exchange.attempt.isProbe);
         if (this.#race.length === 0 || hasWay) return this.#pass(exchange);
         this.#waiting.add(exchange);
         exchange.attempt.withdraw = () => {
@@ -84,9 +84,9 @@ class Channels {
         else exchange.byHttp();
     }
 
-    /** Opens another connection, unless the silent channel has a successor already. @param {Channel | undefined} silent */
-    replace(silent) {
-        if (this.#race.length > 0 || (silent && silent === this.#current)) this.#open();
+    /** Opens a further connection beside the channel. @param {boolean} isUrgent whether to open one even beside an unfinished handshake */
+    reconnect(isUrgent) {
+        if (this.#race.length > 0 ? isUrgent : this.#current?.isRetired === false) this.#open();
     }
 
     /** Keeps a channel that has served a call, because it was only busy. @param {Channel | undefined} served none stands for plain HTTP */

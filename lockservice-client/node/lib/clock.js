@@ -13,7 +13,8 @@ function stopwatch() {
 }
 
 /** The pause after so many failures. It is random, so that clients do not return all at once. @param {number} failures */
-const backoffMs = (failures) => (0.5 + Math.random() / 2) * Math.min(2_000, 25 * 2 ** failures);
+const backoffMs = (failures, firstMs = 25, maxMs = 2_000) =>
+    (0.5 + Math.random() / 2) * Math.min(maxMs, firstMs * 2 ** failures);
 
 /** The pause after a broken poll, because all clients of a replica lose it at the same moment. */
 const spreadMs = (spareMs = 1_000) => Math.random() * Math.min(1_000, spareMs);

@@ -3,7 +3,7 @@
 
 const { pause, spreadMs, stopwatch } = require('./clock.js');
 const { prepare } = require('./names.js');
-const { LATE_MS } = require('./pace.js');
+const { LATE_MS } = require('./detector.js');
 const { Spreader } = require('./spread.js');
 
 const POLL_MS = 20_000;
@@ -63,7 +63,7 @@ async function spread(cell, order) {
     const { current, members } = cell;
     for (const at of order.preferredTo(current, members.usable)) {
         // A client that was given a proxy does not trade it for a replica, or the other way round.
-        const isWorthIt = members.lists(at) === members.lists(current) && cell.roundTripMs < LATE_MS;
+        const isWorthIt = members.lists(at) === members.lists(current) && cell.detector.roundTripMs < LATE_MS;
         if (isWorthIt && (await order.isNear(at, current)) && (await moveTo(cell, at))) return;
     }
 }
@@ -73,7 +73,7 @@ async function moveTo(cell, at) {
     const serves = await cell
         .request('GET', '/v1/cell/replicas', { at, isBackground: true })
         .then(Boolean, () => false);
-    if (serves) cell.current = at;
+    if (serves) cell.leave(at, () => false);
     return serves;
 }
 

@@ -3,7 +3,7 @@
 
 const dns = require('node:dns/promises');
 const { setTimeout } = require('node:timers/promises');
-const { LATE_MS } = require('./pace.js');
+const { LATE_MS } = require('./detector.js');
 
 /** @typedef {import('node:dns').LookupAddress[]} Found */
 

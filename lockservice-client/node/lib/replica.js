@@ -9,7 +9,6 @@ const { Pool } = require('./pool.js');
 /** @typedef {import('./index.d.ts').Reply} Reply */
 
 const CELL_ID = 'lockservice-cell-id';
-const LONGEST_SPACING_MS = 10_000;
 
 /** A proxy may answer by itself, replace the body of an error, or pass on half of a reply. @param {Reply} reply */
 function parsed(reply) {
@@ -28,14 +27,8 @@ class Replica {
     #own;
     #pool;
     #channels;
-    /** The first replacement of a connection since it has served a call, and the last. */
-    #firstReplacedMs = 0;
-    #lastReplacedMs = -Infinity;
-    /** The time since it has served a call, and since a hedge was served in its place. */
+    /** The time since it has served a call other than a stale read. */
     silenceMs = () => Infinity;
-    sinceOvertakenMs = () => Infinity;
-    /** Whether it has got a hedge, and has served nothing since. */
-    isHedged = false;
     /** Its place in this client's own order of equally near voters. */
     rank = Math.random();
 
@@ -57,24 +50,11 @@ class Replica {
         this.#channels?.leaveQueue();
     }
 
-    overtake() {
-        this.sinceOvertakenMs = stopwatch();
-    }
-
-    /**
-     * Lets further attempts use another connection. It does so ever more rarely, because a fleet must not keep a cell
-     * without a leader busy with handshakes.
-     * @param {import('./channel.js').Channel | undefined} silent @param {number} addresses @param {number} leastMs
-     */
-    replace(silent, addresses, leastMs) {
-        const nowMs = performance.now();
-        this.#firstReplacedMs ||= nowMs;
-        const spacingMs = addresses * Math.max(leastMs, (this.#lastReplacedMs - this.#firstReplacedMs) / 4);
-        if (nowMs - this.#lastReplacedMs < Math.min(spacingMs, LONGEST_SPACING_MS)) return;
-        this.#lastReplacedMs = nowMs;
+    /** Lets further attempts use new connections. @param {boolean} isUrgent */
+    reconnect(isUrgent) {
         this.#pool.turn++;
         this.#pool.closeIdle();
-        this.#channels?.replace(silent);
+        this.#channels?.reconnect(isUrgent);
     }
 
     /**
@@ -94,7 +74,7 @@ class Replica {
         const isOwn = this.#own.accepts(this.address, named, reply.status, refusesId);
         // A new connection may lead to the own cell, and it has the renewed credentials.
         if (!isOwn || reply.status === 401) attempt.channel?.retire();
-        else if (reply.status < 500) this.#served(attempt);
+        else if (reply.status < 500 && !attempt.isStale) this.#served(attempt);
         if (isOwn) return reply;
         // An attempt from before the client knew an id has run there.
         attempt.isSent = !refusesId;
@@ -104,8 +84,6 @@ class Replica {
     /** @param {import('./attempt.js').Attempt} attempt */
     #served(attempt) {
         this.silenceMs = stopwatch();
-        this.isHedged = false;
-        this.#firstReplacedMs = 0;
         this.#channels?.confirm(attempt.channel);
     }
 

@@ -133,7 +133,7 @@ class Session {
 
     /** For how long the next keep-alive can be put off. */
     #spareMs() {
-        return this.#leftMs() - this.#cell.roundTripMs - this.#cell.settings.leaseMs / 2;
+        return this.#leftMs() - this.#cell.detector.roundTripMs - this.#cell.settings.leaseMs / 2;
     }
 
     async #keepAlive() {

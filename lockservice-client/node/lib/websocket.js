@@ -7,6 +7,9 @@ const ACCEPT_SUFFIX = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
 const [TEXT, CLOSE, PING, PONG] = [1, 8, 9, 10];
 const [FINAL_BIT, MASK_BIT, LONG_LENGTH] = [0x80, 0x80, 126];
 
+/** The status 1000. */
+const NORMAL_CLOSURE = Buffer.from([0x03, 0xe8]);
+
 const LARGEST_MESSAGE = 32_768;
 const NO_CHANNEL = 'the other side does not follow the protocol; check the proxy, or set channel: false';
 
@@ -39,6 +42,12 @@ class Frames {
         const size = length < LONG_LENGTH ? [MASK_BIT | length] : [MASK_BIT | LONG_LENGTH, length >> 8, length & 0xff];
         const masked = payload.map((each, i) => each ^ mask[i % 4]);
         this.#socket.write(Buffer.concat([Buffer.from([FINAL_BIT | kind, ...size]), mask, masked]));
+    }
+
+    /** Sends a Close frame, which also answers one from the other side, and ends the connection. A frozen replica does not delay that. */
+    close() {
+        if (this.#socket.writable) this.send(NORMAL_CLOSURE, CLOSE);
+        this.#socket.destroy();
     }
 
     /** Whether a message has come in part. */

@@ -1,0 +1,158 @@
+package lockservice
+
+import (
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// On a fast link, a response is late after this time.
+	late = 300 * time.Millisecond
+	// For each address of the client. The fewer addresses it has, the more likely several replicas are behind one.
+	minReconnect = 500 * time.Millisecond
+	maxReconnect = 10 * time.Second
+	// A search for a keep-alive slows down this many times later than other searches, because a lease is at risk.
+	keepAliveUrgency = 2
+)
+
+// A failureDetector decides for all calls of a client whether a connection is dead or only slow. While calls are late
+// at a silent address, it searches for a replica that responds, with one of these calls at a time as its probe. The
+// first response decides whether the client leaves. docs/reference/failover.md has the rules.
+type failureDetector struct {
+	cell *cell
+	// roundTrip is the recent response time.
+	roundTrip atomic.Int64
+
+	mutex sync.Mutex
+	// suspects have not responded since an attempt there was late or failed. The value is the start of that attempt.
+	suspects map[*replica]time.Time
+	search   *replicaSearch
+}
+
+// A replicaSearch probes each address once, and then goes around at growing intervals, on new connections.
+type replicaSearch struct {
+	isForKeepAlive             bool
+	started, probed, connected time.Time
+	// asked has the last probe at each address.
+	asked, firstReconnect map[*replica]time.Time
+}
+
+func (d *failureDetector) responseTime() time.Duration {
+	return time.Duration(d.roundTrip.Load())
+}
+
+func (d *failureDetector) late(a *attempt) time.Duration {
+	return shorter(longer(late, 2*d.responseTime()), a.timeout)
+}
+
+// overdue lets keep-alives overlap on a slow link, so that the lease is renewed more often than once in a round trip.
+func (d *failureDetector) overdue(a *attempt) time.Duration {
+	if a.isKeepAlive {
+		return shorter(longer(a.timeout, 2*d.responseTime()), 2*a.timeout)
+	}
+	return longer(a.timeout, 2*d.responseTime())
+}
+
+// suspect makes the client leave the address of this attempt if a later attempt on another connection succeeds first.
+func (d *failureDetector) suspect(a *attempt) {
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	if d.suspects[a.replica].IsZero() {
+		d.suspects[a.replica] = a.started
+	}
+}
+
+// probe returns where to send the call of this attempt as the next probe, or nil if no probe is due. A new search
+// counts as waited old. A keep-alive takes the search over, because other calls may be waiting for a disk.
+func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
+	if since(a.replica.heard.get()) < d.late(a) {
+		return nil
+	}
+	d.suspect(a)
+	order := d.cell.inOrder()
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	now, s := time.Now(), d.search
+	if s == nil || since(s.probed) > maxReconnect {
+		start := now.Add(-waited)
+		s = &replicaSearch{a.isKeepAlive, start, start, start, map[*replica]time.Time{}, map[*replica]time.Time{}}
+		d.search = s
+	}
+	if a.isKeepAlive && !s.isForKeepAlive {
+		s.isForKeepAlive, s.asked = true, map[*replica]time.Time{}
+	}
+	if s.asked[a.replica].IsZero() {
+		s.asked[a.replica] = a.started
+	}
+	next := order[0]
+	for _, each := range order {
+		if s.asked[each].Before(s.asked[next]) {
+			next = each
+		}
+	}
+	// The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
+	grown := s.connected.Sub(s.started)
+	if s.isForKeepAlive {
+		grown /= keepAliveUrgency
+	}
+	least := longer(minReconnect*time.Duration(len(order)), shorter(2*d.responseTime(), d.overdue(a)))
+	reconnect := shorter(longer(least, grown), maxReconnect)
+	isFirstRound, interval := s.asked[next].IsZero(), shorter(reconnect, d.overdue(a))
+	if s.isForKeepAlive != a.isKeepAlive {
+		interval = d.overdue(a)
+	} else if isFirstRound {
+		interval = d.late(a)
+	}
+	if now.Sub(s.probed) < interval {
+		return nil
+	}
+	if s.probed, s.asked[next] = now, now; isFirstRound {
+		s.connected = now
+	} else if now.Sub(s.connected) >= reconnect {
+		if s.connected = now; s.firstReconnect[next].IsZero() {
+			s.firstReconnect[next] = now
+		}
+		// A second handshake beside a slow one helps only if it may reach another replica.
+		next.reconnect(len(order) == 1 || a.isKeepAlive && !d.cell.members.lists(next))
+	}
+	return next
+}
+
+// responded takes note of a final response, and leaves the replicas that this attempt has overtaken.
+func (d *failureDetector) responded(a *attempt) {
+	if took := since(a.started) - a.wait; took >= 0 {
+		d.roundTrip.Store(int64(longer(took, (d.responseTime()+took)/2)))
+	} else {
+		// A wait that a change has ended gives only an upper bound. A follower may get no other responses.
+		d.roundTrip.Store(int64(shorter(d.responseTime(), since(a.started))))
+	}
+	if overtaken := d.overtakenBy(a); len(overtaken) > 0 {
+		d.cell.leave(a.replica, func(each *attempt) bool { return overtaken[each.replica] && !each.sharesConnection(a) })
+	}
+}
+
+func (d *failureDetector) overtakenBy(a *attempt) map[*replica]bool {
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	s, overtaken := d.search, map[*replica]bool{}
+	for each, suspected := range d.suspects {
+		if each != a.replica && suspected.Before(a.started) {
+			if delete(d.suspects, each); each.heard.get().Before(a.started) {
+				overtaken[each] = true
+			}
+		}
+	}
+	if !a.isStale {
+		delete(d.suspects, a.replica)
+	}
+	if s != nil && !s.firstReconnect[a.replica].IsZero() && !a.started.Before(s.firstReconnect[a.replica]) {
+		overtaken[a.replica] = true
+	}
+	if len(overtaken) > 0 {
+		d.search = nil
+	} else if s != nil && !a.isStale && !s.asked[a.replica].IsZero() {
+		d.search, d.suspects = nil, map[*replica]time.Time{}
+	}
+	return overtaken
+}

@@ -1,0 +1,125 @@
+'use strict';
+// Decides for all calls of a client whether a connection is dead or only slow. While calls are late at a silent address, the
+// detector searches for a replica that responds, with one of these calls at a time as its probe. The first response decides
+// whether the client leaves. docs/reference/failover.md has the rules.
+
+/** @typedef {import('./attempt.js').Attempt} Attempt */
+/** @typedef {import('./replica.js').Replica} Replica */
+
+/** On a fast link, a response is late after this time. */
+const LATE_MS = 300;
+
+/** For each address of the client. The fewer addresses it has, the more likely several replicas are behind one. */
+const MIN_RECONNECT_MS = 500;
+const MAX_RECONNECT_MS = 10_000;
+
+/** A search for a keep-alive slows down this many times later than other searches, because a lease is at risk. */
+const KEEP_ALIVE_URGENCY = 2;
+
+/** Probes each address once, and then goes around at growing intervals, on new connections. */
+class Search {
+    /** The address that was asked longest ago comes first. @type {Set<Replica>} */
+    asked = new Set();
+    /** @type {Map<Replica, number>} */
+    firstReconnectMs = new Map();
+
+    /** @param {boolean} isForKeepAlive @param {number} startMs */
+    constructor(isForKeepAlive, startMs) {
+        this.isForKeepAlive = isForKeepAlive;
+        this.startMs = this.probedMs = this.connectedMs = startMs;
+    }
+}
+
+class FailureDetector {
+    #cell;
+    /** The addresses that have not responded since an attempt there was late or failed, and when that was sent. @type {Map<Replica, number>} */
+    #suspects = new Map();
+    /** @type {Search | undefined} */
+    #search;
+    /** The recent response time. */
+    roundTripMs = 0;
+
+    /** @param {import('./cell.js').Cell} cell */
+    constructor(cell) {
+        this.#cell = cell;
+    }
+
+    /** @param {Attempt} attempt */
+    lateMs({ timeoutMs }) {
+        return Math.min(Math.max(LATE_MS, 2 * this.roundTripMs), timeoutMs);
+    }
+
+    /** Keep-alives overlap on a slow link, so that the lease is renewed more often than once in a round trip. @param {Attempt} attempt */
+    overdueMs({ timeoutMs, isKeepAlive }) {
+        return Math.min(Math.max(timeoutMs, 2 * this.roundTripMs), isKeepAlive ? 2 * timeoutMs : Infinity);
+    }
+
+    /** The client leaves the address of this attempt if a later attempt on another connection succeeds first. @param {Attempt} attempt */
+    suspect({ replica, sentMs }) {
+        if (!this.#suspects.has(replica)) this.#suspects.set(replica, sentMs);
+    }
+
+    /**
+     * Returns where to send the call of this attempt as the next probe, if a probe is due. A new search counts as `waitedMs` old.
+     * A keep-alive takes the search over, because other calls may be waiting for a disk.
+     * @param {Attempt} late @param {number} waitedMs
+     */
+    probe(late, waitedMs) {
+        if (late.replica.silenceMs() < this.lateMs(late)) return undefined;
+        this.suspect(late);
+        const [nowMs, order, overdueMs] = [performance.now(), this.#cell.inOrder(), this.overdueMs(late)];
+        let search = this.#search;
+        if (!search || nowMs - search.probedMs > MAX_RECONNECT_MS) {
+            search = this.#search = new Search(late.isKeepAlive, nowMs - waitedMs);
+        }
+        if (late.isKeepAlive && !search.isForKeepAlive) [search.isForKeepAlive, search.asked] = [true, new Set()];
+        const asked = search.asked.add(late.replica);
+        const unasked = order.find((each) => !asked.has(each));
+        // The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
+        const grownMs = (search.connectedMs - search.startMs) / (search.isForKeepAlive ? KEEP_ALIVE_URGENCY : 1);
+        const minMs = Math.max(MIN_RECONNECT_MS * order.length, Math.min(2 * this.roundTripMs, overdueMs));
+        const reconnectMs = Math.min(Math.max(minMs, grownMs), MAX_RECONNECT_MS);
+        const intervalMs = unasked ? this.lateMs(late) : Math.min(reconnectMs, overdueMs);
+        const dueMs = search.probedMs + (search.isForKeepAlive === late.isKeepAlive ? intervalMs : overdueMs);
+        // A timer may fire a fraction of a millisecond early.
+        if (nowMs + 1 < dueMs) return undefined;
+        const next = unasked ?? [...asked].find((each) => order.includes(each)) ?? order[0];
+        search.probedMs = nowMs;
+        if (unasked) search.connectedMs = nowMs;
+        else if (nowMs + 1 >= search.connectedMs + reconnectMs) {
+            search.connectedMs = nowMs;
+            if (!search.firstReconnectMs.has(next)) search.firstReconnectMs.set(next, nowMs);
+            // A second handshake beside a slow one helps only if it may reach another replica.
+            next.reconnect(order.length === 1 || (late.isKeepAlive && !this.#cell.members.lists(next)));
+        }
+        asked.delete(next);
+        asked.add(next);
+        return next;
+    }
+
+    /** Takes note of a final response, and leaves the replicas that this attempt has overtaken. @param {Attempt} attempt */
+    responded(attempt) {
+        const { replica, sentMs, elapsed, waitMs, isStale } = attempt;
+        const tookMs = elapsed() - waitMs;
+        if (tookMs >= 0) this.roundTripMs = Math.max(tookMs, (this.roundTripMs + tookMs) / 2);
+        // A wait that a change has ended gives only an upper bound. A follower may get no other responses.
+        else this.roundTripMs = Math.min(this.roundTripMs, elapsed());
+        const overtaken = new Set();
+        for (const [each, suspectedMs] of this.#suspects) {
+            if (each === replica || suspectedMs >= sentMs) continue;
+            this.#suspects.delete(each);
+            if (each.silenceMs() > elapsed()) overtaken.add(each);
+        }
+        if (!isStale) this.#suspects.delete(replica);
+        if (sentMs >= (this.#search?.firstReconnectMs.get(replica) ?? Infinity)) overtaken.add(replica);
+        if (overtaken.size > 0) {
+            this.#search = undefined;
+            this.#cell.leave(replica, (each) => overtaken.has(each.replica) && !each.sharesConnection(attempt));
+        } else if (!isStale && this.#search?.asked.has(replica)) {
+            this.#search = undefined;
+            this.#suspects.clear();
+        }
+    }
+}
+
+module.exports = { FailureDetector, LATE_MS, MIN_RECONNECT_MS };
