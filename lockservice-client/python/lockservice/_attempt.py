@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from email.message import Message
@@ -49,11 +50,15 @@ class Attempt:
     # How long the cell may keep it, and how long it may take even on a quick line.
     wait: float = 0
     hold: float = 0
+    # The attempt timeout, which begins when the response is due.
+    timeout: float = 0
+    is_keep_alive: bool = False
     # Over HTTP, how long the caller's thread can wait for the reply to begin, and then for each of its parts.
     brief: float = 0
     stall: float = 0
-    # It would rather wait for a new connection than use the present one.
-    is_in_doubt: bool = False
+    # A probe waits for a connection that is being opened, even if an older connection exists.
+    is_probe: bool = False
+    sent_at: float = field(default_factory=time.monotonic)
     started: Stopwatch = field(default_factory=Stopwatch)
     is_sent: bool = False
     is_wanted: bool = True
@@ -68,8 +73,18 @@ class Attempt:
     def left(self) -> float:
         return max(0.001, self.limit - self.started.elapsed())
 
-    def late_by(self) -> float:
-        return self.started.elapsed() - self.hold
+    @property
+    def is_stale(self) -> bool:
+        """Even a replica that is cut off from its cell responds to a stale read."""
+        return "consistency=stale" in self.request.path
+
+    def delay(self) -> float:
+        """The time since the response was due, or since its last part. A keep-alive must not wait behind a long one."""
+        return min(self.started.elapsed() - self.hold, math.inf if self.is_keep_alive else self.since_progress())
+
+    def shares_connection(self, other: Attempt) -> bool:
+        """For attempts at one address: whether this one went on the channel of the other, or after it."""
+        return self.sent_at >= other.sent_at or (self.channel is not None and self.channel is other.channel)
 
     def may_send(self) -> bool:
         """A call first withdraws its attempts, and then looks which were sent. So this order leaves no gap."""

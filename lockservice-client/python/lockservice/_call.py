@@ -11,22 +11,31 @@ import ssl
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, NamedTuple
 
 from ._attempt import Attempt, NotSent, Outcome, Reply
 from ._clock import LOOK_SECONDS, Stopwatch, backoff
+from ._detector import MIN_RECONNECT_SECONDS
 from ._errors import Error, OutcomeUnknown, Unavailable, refusal
-from ._hedging import Hedging
-from ._pace import Pace
 from ._process import start_thread
 from ._replica import Replica
-from ._replicas import Replicas, Response, log
+from ._replicas import Follows, Replicas, Response, log
 
 # A body gets the time that it needs on a thin line. Copies would only slow it down.
 _BYTES_A_SECOND = 8_000
 
 # The cell remembers an idempotency key for ten minutes.
 _REPEATABLE_SECONDS = 540
+
+_MAX_ATTEMPT_TIMEOUT_SECONDS = 3
+
+# The response to a long poll is due this long after its wait. An idle fleet then opens few connections in vain.
+_POLL_GRACE_SECONDS = 0.7
+
+# A call that is late or backs off checks this often whether it may be sent again. Each check wakes a thread, so a call
+# that is very late checks less often.
+_CHECK_SECONDS = 0.1
+_MAX_CHECK_SECONDS = 0.5
 
 # These refusals concern only one attempt. Another one without a reply may still have been executed.
 _STATUSES_OF_ONE_ATTEMPT = {401, 410, 413, 429, 507}
@@ -44,7 +53,7 @@ class Timing:
     wait: float = 0
     # The caller may give up after this time, so no pause may take all of it.
     patience: float = math.inf
-    # The call adds a poll's waitMs, and a hedge of it does not wait. If it fails before that, its caller pauses.
+    # The call adds a poll's waitMs, but not when it is sent again. If it fails before that, its caller pauses.
     is_poll: bool = False
     is_keep_alive: bool = False
     # The last event that a keep-alive confirms.
@@ -53,12 +62,25 @@ class Timing:
     on_answer: Callable[[Stopwatch], None] | None = None
     # A release goes on when a close has ended all other calls.
     is_release: bool = False
-    # The replica for a trial, which has one attempt and ends when that is late.
+    # The replica for a trial, which has one attempt and ends at the attempt timeout.
     at: Replica | None = None
 
 
+class _Retry(NamedTuple):
+    """It is due at `not_before`. After an overload it waits until `pause_end`, unless the cell serves another call.
+
+    If the pause does not fit, the call makes one last attempt at `last_chance`.
+    """
+
+    failed: Attempt
+    replica: Replica
+    not_before: float
+    pause_end: float
+    last_chance: float
+
+
 class Call:
-    """An attempt that is late goes on beside the next, so a slow line only costs its own time."""
+    """A late attempt stays open, and the failure detector decides whether the call is sent again."""
 
     def __init__(
         self,
@@ -86,89 +108,153 @@ class Call:
         self._may_be_done = self._is_write and "Idempotency-Key" in self._headers
         if self._is_write:
             self._headers.setdefault("Idempotency-Key", os.urandom(16).hex())
-        self._pace = Pace(lambda: replicas.round_trip, timing.timeout, timing.is_keep_alive)
-        self._wait, self._held_back = timing.wait, 0.0
+        self._detector, self._wait = replicas.detector, timing.wait
+        # The timeout of a keep-alive is the lease.
+        self._attempt_timeout = (
+            min(_MAX_ATTEMPT_TIMEOUT_SECONDS, timing.timeout / 6) / 2
+            if timing.is_keep_alive
+            else min(_MAX_ATTEMPT_TIMEOUT_SECONDS, timing.timeout / 3)
+        )
         # These times count from the start.
         self._now = Stopwatch().elapsed
         self._due = 0.0
-        self._deadline = self._pace.moment() if timing.at else min(timing.timeout + timing.wait, _REPEATABLE_SECONDS)
-        self._hedging = Hedging(replicas, self._pace, [timing.at] if timing.at else replicas.in_order())
-        self._order, self._open = self._hedging.order, self._hedging.open
-        self._outcomes: queue.SimpleQueue[tuple[Attempt, Outcome]] = queue.SimpleQueue()
+        self._deadline = self._attempt_timeout if timing.at else min(timing.timeout + timing.wait, _REPEATABLE_SECONDS)
+        # The oldest comes first.
+        self._open: dict[Attempt, Replica] = {}
+        self._asked_in_round: set[Replica] = set()
+        self._retry: _Retry | None = None
+        self._has_made_last_attempt = False
+        # What other threads leave to the thread of this call.
+        self._steps: queue.SimpleQueue[Callable[[], Response | None]] = queue.SimpleQueue()
         self._asks = True
         self._failures = 0
         self._last: Exception | None = None
         self._refusal: Error | None = None
-        self._where = self._order[0].address
+        self._where = (timing.at or replicas.current).address
 
     def run(self) -> Response:
         COUNT["calls"] += 1
         try:
+            self._replicas.running.add(self._follow)
             while self._now() < self._deadline and (self._asks or self._open) and not self._is_over():
                 if self._asks and self._now() >= self._due:
                     self._ask()
                 until = min(self._due, self._deadline) if self._asks else self._deadline
                 until = min(until, self._now() + self._look)
                 with suppress(queue.Empty):
-                    if response := self._judge(*self._outcomes.get(timeout=max(0, until - self._now()))):
+                    if response := self._steps.get(timeout=max(0, until - self._now()))():
                         return response
         finally:
+            self._replicas.running.discard(self._follow)
             for each in self._open:
                 each.is_wanted = False
         raise self._failure()
 
-    def _look_further(self) -> None:
-        """An attempt has failed or is late, so the replicas may have been replaced."""
-        self._replicas.members.check_new(self._is_over)
-        self._order[:0] = [each for each in self._replicas.members.usable() if each not in self._order]
+    def _follow(self, successor: Replica, follows: Follows) -> None:
+        """See `Replicas.leave`. Any thread may call this."""
+
+        def step() -> None:
+            if self._asks and not self._retry and self._open and follows(*self._latest()):
+                self._send(successor)
+
+        if any(follows(*each) for each in self._open.copy().items()):
+            self._steps.put(step)
+
+    def _latest(self) -> tuple[Attempt, Replica]:
+        return next(reversed(self._open.items()))
 
     def _ask(self) -> None:
-        timing, is_first = self._timing, not self._open and not self._failures
-        if not is_first:
-            self._look_further()
-        if not (replica := self._hedging.next(min(self._deadline, timing.patience) - self._now())):
-            self._held_back = self._pace.look(self._held_back)
-            self._due = self._now() + self._held_back
-            return
-        if timing.is_poll and not is_first:
-            # The wait is over, so a hedge asks for an answer at once.
+        """Sends the next attempt if one is due, and says when to ask again."""
+        replicas, retry, now = self._replicas, self._retry, self._now()
+        self._due = now + _CHECK_SECONDS
+        if self._asked_in_round:
+            # The replicas may have been replaced.
+            replicas.members.check_new(self._is_over)
+        if not retry:
+            return self._check() if self._open else self._send(self._next_replica())
+        failed = retry.failed
+        is_stalled = replicas.last_call.elapsed() >= failed.started.elapsed()
+        if now < retry.not_before or (now < retry.pause_end and is_stalled):
+            self._due = min(max(self._due, retry.not_before), retry.last_chance)
+            if now < retry.last_chance:
+                return None
+            self._has_made_last_attempt = True
+        # Behind a proxy, only a new connection can lead to another replica.
+        needs_probe = failed.code in ("no-leader", "too-stale") and retry.replica.address not in replicas.members.listed
+        probed = replicas.probe(failed, retry.replica, MIN_RECONNECT_SECONDS) if needs_probe else None
+        return self._send(probed or self._next_replica(), is_probe=bool(probed))
+
+    def _check(self) -> None:
+        """A late call waits for the detector. It repeats by itself only if it is overdue while others are served."""
+        latest, at = self._latest()
+        delay, silence = min(each.delay() for each in self._open), min(each.silence() for each in self._open.values())
+        for attempt, replica in self._open.items():
+            if attempt.delay() >= self._detector.overdue(attempt):
+                self._replicas.own.missed(replica.address)
+        late = self._detector.late(latest)
+        overdue = self._detector.overdue(latest) * 2 ** (0 if latest.is_keep_alive else len(self._open) - 1)
+        self._due = self._now() + min(max(delay / 4, _CHECK_SECONDS), _MAX_CHECK_SECONDS)
+        # The longer a call has waited while others were served, the less a short silence means.
+        is_silent = silence >= max(late, next(iter(self._open)).delay() / 2)
+        if delay < late:
+            self._due = self._now() + late - delay
+        elif delay >= overdue and silence < delay:
+            self._send(self._next_replica())
+        elif is_silent and (probed := self._replicas.probe(latest, at, late)):
+            self._send(probed, is_probe=True)
+
+    def _next_replica(self) -> Replica:
+        """Returns each replica once in a round."""
+        order = [self._timing.at] if self._timing.at else self._replicas.in_order()
+        if self._asked_in_round.issuperset(order):
+            self._asked_in_round.clear()
+        return next(each for each in order if each not in self._asked_in_round)
+
+    def _send(self, replica: Replica, is_probe: bool = False) -> None:
+        if self._timing.is_poll and self._open:
+            # The caller needs a response at once now.
             self._wait = 0
         attempt = self._attempt_at(replica)
-        is_in_no_hurry = timing.is_poll and is_first
-        self._due = self._now() + attempt.hold + (self._pace.moment() if is_in_no_hurry else self._pace.late())
-        self._asks, self._held_back = not timing.at, 0
-        self._hedging.add(attempt, replica)
+        attempt.is_probe = is_probe
+        if replica in self._open.values():
+            # The first attempt there is the first to be answered. Its copies must not use up sockets in an outage.
+            attempt.limit = min(attempt.limit, attempt.hold + 2 * self._detector.overdue(attempt))
+        self._due = self._now() + attempt.hold + self._detector.late(attempt)
+        self._asks, self._retry, self._open[attempt] = not self._timing.at, None, replica
+        self._asked_in_round.add(replica)
         COUNT["attempts"] += 1
         if not replica.send_on_channel(attempt):
             self._by_http(attempt, replica)
 
     def _attempt_at(self, replica: Replica) -> Attempt:
-        timing, path, body, outcomes = self._timing, self._path, self._body, self._outcomes
+        timing, path, body = self._timing, self._path, self._body
         if timing.is_keep_alive:
             body = json.dumps({"ack": timing.ack, "waitMs": int(self._wait * 1000)}).encode()
         elif timing.is_poll:
             path += f"&waitMs={int(self._wait * 1000)}"
         hold = self._wait + min(len(body or b"") / _BYTES_A_SECOND, timing.timeout / 2)
+        hold += min(_POLL_GRACE_SECONDS, self._attempt_timeout) if timing.is_poll and self._wait else 0
         left = timing.timeout if timing.at else self._deadline - self._now()
-        limit = left + 1
-        if replica in self._open.values():
-            # The first attempt there is the first to be answered. Its copies must not use up sockets in an outage.
-            limit = min(limit, hold + max(2 * self._pace.moment(), 0 if timing.is_keep_alive else self._now()))
         # A replica without a leader must say so before the call ends.
         server_ms = max(1, min(60_000, int(min(left, timing.timeout) * 750)))
         headers = {"Lockservice-Timeout-Ms": str(server_ms), **self._headers}
 
         def on_end(attempt: Attempt, outcome: Outcome) -> None:
             # An answer that comes after the end of the call also shows that the replica serves.
-            if isinstance(outcome, Reply) and outcome.is_service():
+            if isinstance(outcome, Reply) and outcome.is_service() and not attempt.is_stale:
                 replica.served(attempt)
-            outcomes.put((attempt, outcome))
+            self._steps.put(lambda: self._judge(attempt, outcome))
 
         request = self._replicas.prepare(self._method, path, body, headers)
-        return Attempt(request, limit, self._is_over, on_end, self._wait, hold)
+        return Attempt(
+            request, left + 1, self._is_over, on_end, self._wait, hold, self._attempt_timeout, timing.is_keep_alive
+        )
 
     def _by_http(self, attempt: Attempt, replica: Replica) -> None:
-        attempt.channel, attempt.stall = None, 3 * self._pace.moment()
+        attempt.channel, attempt.stall = (
+            None,
+            max(self._detector.overdue(attempt), min(_MAX_ATTEMPT_TIMEOUT_SECONDS, self._timing.timeout / 2)),
+        )
         if len(self._open) == 1:
             attempt.brief = min(min(self._due, self._deadline) - self._now(), self._look)
 
@@ -188,7 +274,7 @@ class Call:
             except RuntimeError:
                 # Some versions of Python start no thread while they exit.
                 attempt.limit = attempt.wait + min(self._deadline - self._now(), self._timing.timeout) / min(
-                    3, len(self._order)
+                    3, len(self._replicas.members.usable())
                 )
 
     def _judge(self, attempt: Attempt, ended: Outcome) -> Response | None:
@@ -212,7 +298,7 @@ class Call:
             is_rejected = isinstance(outcome.__cause__, ssl.SSLCertVerificationError)
         elif outcome.status < 400:
             self._served(attempt, replica)
-            self._withdraw_hedges()
+            self._withdraw_needless()
             return outcome
         else:
             self._last = error = refusal(outcome.json())
@@ -226,55 +312,62 @@ class Call:
                 self._may_be_done |= self._is_write
             else:
                 self._served(attempt, replica)
-                self._refused(error, outcome.status)
+                self._refused(attempt, error, outcome.status)
                 return None
-        self._hedging.failed(attempt)
-        self._retry(replica, pause, is_rejected)
+        self._failed(attempt, replica, pause, is_rejected)
         return None
 
     def _served(self, attempt: Attempt, replica: Replica) -> None:
-        self._hedging.answered(attempt, replica)
         self._replicas.served(replica, attempt)
         if self._timing.on_answer:
             self._timing.on_answer(attempt.started)
-        if not self._timing.is_keep_alive:
-            self._replicas.last_call = Stopwatch()
         # Only a change ends a wait early.
         if self._is_write or self._timing.is_keep_alive or attempt.started.elapsed() < attempt.wait:
             self._replicas.last_progress = Stopwatch()
 
-    def _withdraw_hedges(self) -> None:
+    def _withdraw_needless(self) -> None:
         for needless, replica in self._open.items():
             if not needless.is_sent:
                 needless.is_wanted = False
                 replica.leave_queue()
 
-    def _refused(self, error: Error, status: int) -> None:
+    def _refused(self, attempt: Attempt, error: Error, status: int) -> None:
         is_of_one = status in _STATUSES_OF_ONE_ATTEMPT or error.code.startswith(_CODES_OF_ONE_ATTEMPT)
         if not (self._is_write and is_of_one):
-            self._withdraw_hedges()
+            self._withdraw_needless()
             raise error
         self._refusal = error
-        self._stop()
+        self._stop(attempt)
 
-    def _stop(self) -> None:
-        """The open attempts get a moment more, because they may settle the outcome."""
+    def _stop(self, ended: Attempt) -> None:
+        """Sends nothing more, but gives the open attempts time, because they may settle the outcome."""
         self._asks = False
-        self._deadline = min(self._deadline, self._now() + self._pace.moment())
+        self._deadline = min(self._deadline, self._now() + self._detector.overdue(ended))
 
-    def _retry(self, replica: Replica, pause: float, is_rejected: bool) -> None:
+    def _failed(self, attempt: Attempt, replica: Replica, pause: float, is_rejected: bool) -> None:
+        replicas, timing, now = self._replicas, self._timing, self._now()
         self._where = replica.address
         log.debug("%s %s failed at %s: %s", self._method, self._path, self._where, self._last)
-        self._replicas.failed(replica)
+        replicas.failed(replica)
+        self._detector.suspect(attempt, replica)
+        is_overload = attempt.code in ("overloaded", "rate-limited", "timed-out")
         self._failures += 1
-        if self._failures >= len(self._order):
+        self._asks &= not (timing.is_poll and self._wait)
+        if (beyond_first_round := self._failures - len(replicas.members.usable())) >= 0:
             # Credentials that have worked may be renewed in a moment. Others are wrong.
-            if is_rejected and not self._replicas.was_accepted:
-                self._stop()
-            pause = max(pause, self._replicas.own.pause(backoff(self._failures - len(self._order))))
-        left = self._deadline - self._now()
-        self._due = self._now() + min(pause, self._timing.timeout / 24 if self._timing.is_keep_alive else left / 2)
-        self._asks &= left >= 0.05 and not (self._timing.is_poll and self._wait)
+            if is_rejected and not replicas.was_accepted:
+                self._stop(attempt)
+            pause = max(pause, replicas.own.pause(backoff(beyond_first_round)))
+        # The latest attempt decides about the next step.
+        if self._retry or any(each.sent_at > attempt.sent_at for each in self._open):
+            return
+        left = (min(self._deadline, timing.patience) if now < timing.patience else self._deadline) - now
+        not_before = now + (min(pause, timing.timeout / 24) if timing.is_keep_alive else pause)
+        pause_end = now + replicas.overload_pause() if is_overload and not timing.is_keep_alive else 0
+        spare = math.inf if self._has_made_last_attempt else left - min(self._detector.late(attempt), left / 2)
+        self._retry = _Retry(attempt, replica, not_before, pause_end, now + spare)
+        self._due = min(not_before, now + spare)
+        self._asks &= self._deadline - now >= 0.05
 
     def _failure(self) -> Error:
         last = self._refusal or self._last or TimeoutError(f"no complete answer within {self._now():.1f} s")

@@ -99,6 +99,7 @@ class Channel:
         self._socket.flush()
         if self.is_retired and not self._pending:
             self._selector.unregister(line)
+            self._socket.send_close()
             hang_up(line)
         else:
             self._selector.modify(line, EVENT_READ | (EVENT_WRITE if self._socket.unsent else 0), self)
@@ -137,9 +138,7 @@ class Channel:
     def sweep(self) -> None:
         for number in [number for number, each in self._pending.items() if each.attempt.left() < 0.01]:
             attempt = self._end(number)
-            self.is_retired |= (
-                attempt.late_by() >= self._timeout and self._silence.elapsed() >= attempt.started.elapsed()
-            )
+            self.is_retired |= attempt.delay() >= self._timeout and self._silence.elapsed() >= attempt.started.elapsed()
             self._socket.send(b'{"cancel":%d}' % number)
             attempt.end(TimeoutError("timed out"))
         self.is_retired |= not self._pending and self._idle.elapsed() >= IDLE_SECONDS
@@ -148,10 +147,12 @@ class Channel:
     def transfer(self) -> None:
         try:
             # TLS returns one record at a time. The window limits how many can follow.
-            while self._socket.receive():
-                self._silence = Stopwatch()
+            while True:
                 for text in self._socket.messages():
                     self._take(text)
+                if not self._socket.receive():
+                    break
+                self._silence = Stopwatch()
         except Exception as error:
             self.close(error)
         self._settle()

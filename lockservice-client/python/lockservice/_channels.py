@@ -91,7 +91,7 @@ class Channels:
         elif not self._race[-1].handle and self._race[-1].started.elapsed() >= _CONNECT_SECONDS:
             # A lost packet or a dead machine holds up no further attempt. This costs the cell no handshake yet.
             self._open()
-        if self._race and not self._http_works and (attempt.is_in_doubt or not self._usable(attempt)):
+        if self._race and not self._http_works and (attempt.is_probe or not self._usable(attempt)):
             self._waiting = [each for each in self._waiting if each.is_wanted] + [attempt]
         else:
             self._pass(attempt)
@@ -104,9 +104,9 @@ class Channels:
         else:
             attempt.end(None)
 
-    def replace(self, silent: object) -> None:
-        """Opens another connection, unless the silent channel has a successor already."""
-        if self._race or (silent and silent is self._current):
+    def reconnect(self, is_urgent: bool) -> None:
+        """Opens a further connection beside the channel. Beside an unfinished handshake, only if `is_urgent`."""
+        if is_urgent if self._race else self._current and not self._current.is_retired:
             self._open()
 
     def confirm(self, served: object) -> None:
@@ -164,6 +164,8 @@ class Channels:
             self._current = Channel(self.loop, *result, opening.token, self._timeout)
             self._current.on_thin = self._note_thin_line
             self._all.add(self._current)
+            # A Close frame may have arrived together with the greeting.
+            self._current.transfer()
             self._use_http_for(0)
             self._end_race()
         elif is_newest or isinstance(result, int):

@@ -7,8 +7,8 @@ import ssl
 import time
 from contextlib import suppress
 
+from ._clock import LATE_SECONDS
 from ._names import look_up
-from ._pace import LATE_SECONDS
 from ._settings import Address, Identity
 
 

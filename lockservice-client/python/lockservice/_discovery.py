@@ -7,10 +7,9 @@ from urllib.parse import quote
 
 from ._call import Timing
 from ._cell import Cell
-from ._clock import pause, spread
+from ._clock import LATE_SECONDS, pause, spread
 from ._errors import Error
 from ._names import prepare
-from ._pace import LATE_SECONDS
 from ._process import PerProcess, start_thread
 from ._replica import Replica
 from ._spread import Spreader
@@ -66,7 +65,7 @@ class Discovery:
             cell.request("GET", "/v1/cell/replicas", None, None, Timing(cell.timeout, at=replica), self._is_over)
         except Error:
             return False
-        cell.replicas.current = replica
+        cell.replicas.leave(replica, lambda *_: False)
         return True
 
     def _follow(self) -> None:

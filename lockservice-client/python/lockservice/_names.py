@@ -7,7 +7,7 @@ import re
 import socket
 from contextlib import suppress
 
-from ._pace import LATE_SECONDS
+from ._clock import LATE_SECONDS
 from ._process import start_thread
 
 _IP = re.compile(r"[0-9.]+|.*:.*")

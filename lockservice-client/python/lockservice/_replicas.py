@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import json
 import logging
+from collections.abc import Callable
 from dataclasses import dataclass
 from email.message import Message
 from typing import Any
 
 from ._attempt import Attempt, NotSent, Reply, Request
-from ._budget import Budget
-from ._clock import Stopwatch
+from ._clock import Stopwatch, backoff
+from ._detector import FailureDetector
 from ._errors import refusal
 from ._members import Members
 from ._own_cell import OwnCell
@@ -18,6 +19,12 @@ from ._replica import Replica
 from ._settings import Address, Identity
 
 log = logging.getLogger("lockservice")
+
+_FIRST_OVERLOAD_PAUSE_SECONDS = 1
+_MAX_OVERLOAD_PAUSE_SECONDS = 5
+
+# Says whether the call of an attempt at a replica follows the client to another connection.
+Follows = Callable[[Attempt, Replica], bool]
 
 
 @dataclass(frozen=True)
@@ -40,14 +47,21 @@ class Replicas:
     ) -> None:
         self.own = OwnCell(addresses, cell_id)
         self.members = Members(addresses, identity, self.own, lambda each: Replica(each, identity, channel, timeout))
-        self.budget = Budget()
-        # Where a call begins, and how many seconds answers have lately taken.
+        self.detector = FailureDetector()
+        # Where a call begins.
         self.current = self.members.usable()[0]
-        self.round_trip = 0.0
+        # Each call in progress has a function here, which `leave` calls.
+        self.running: set[Callable[[Replica, Follows], None]] = set()
+        # The calls for which the cell was too busy since it last served one.
+        self._rejections = 0
         # The last answer to any call but a keep-alive, and the last that needed a leader.
         self.last_call = self.last_progress = Stopwatch()
         self.was_accepted = False
         self._identity = identity
+
+    @property
+    def round_trip(self) -> float:
+        return self.detector.round_trip
 
     def prepare(self, method: str, path: str, body: bytes | None, headers: dict[str, str]) -> Request:
         """Adds the cell's id and the token, as they are now."""
@@ -75,19 +89,32 @@ class Replicas:
         return sorted(turned, key=lambda each: each is not current and each.address not in self.members.listed)
 
     def served(self, replica: Replica, attempt: Attempt) -> None:
-        """The client stays with a replica that answers other calls, because a move costs connections."""
+        """Takes note of a final response. Even an overloaded cell serves keep-alives."""
         self.was_accepted = True
-        if self.current.silence() >= attempt.started.elapsed():
-            self.current = replica
-        self.budget.add()
+        if not attempt.is_keep_alive:
+            self.last_call, self._rejections = Stopwatch(), 0
         # The channel carries most calls, so no further HTTP request may come to do this.
         for each in self.members.usable():
             each.connections.close_expired()
-        if (took := attempt.started.elapsed() - attempt.wait) >= 0:
-            self.round_trip = max(took, (self.round_trip + took) / 2)
-        else:
-            # A wait that a change has ended gives only an upper bound. A follower may get no other answers.
-            self.round_trip = min(self.round_trip, attempt.started.elapsed())
+        if left := self.detector.responded(attempt, replica):
+            self.leave(replica, lambda each, at: at in left and not (at is replica and each.shares_connection(attempt)))
+
+    def leave(self, successor: Replica, follows: Follows) -> None:
+        """Leaves the replica in use for `successor`, which has just responded, so its connection is open.
+
+        New calls go there. A waiting call is sent there too, with its idempotency key, if `follows` says so.
+        """
+        self.current = successor
+        for follow in self.running.copy():
+            follow(successor, follows)
+
+    def probe(self, late: Attempt, replica: Replica, waited: float) -> Replica | None:
+        return self.detector.probe(late, replica, waited, self.in_order(), self.members.listed)
+
+    def overload_pause(self) -> float:
+        """Doubles with each rejection in a row of any call."""
+        earlier, self._rejections = self._rejections, self._rejections + 1
+        return backoff(earlier - 1, _FIRST_OVERLOAD_PAUSE_SECONDS, _MAX_OVERLOAD_PAUSE_SECONDS) if earlier else 0
 
     def failed(self, replica: Replica) -> None:
         self.own.missed(replica.address)

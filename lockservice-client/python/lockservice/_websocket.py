@@ -16,6 +16,7 @@ LARGEST_MESSAGE = 32_768
 _ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 _TEXT, _CLOSE, _PING, _PONG = 1, 8, 9, 10
 _FINAL_BIT, _MASK_BIT, _LONG_LENGTH = 0x80, 0x80, 126
+_NORMAL_CLOSURE = 1000
 _WOULD_WAIT = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
 
 # More than a TLS record, so that no bytes stay behind in OpenSSL, where no selector sees them.
@@ -58,6 +59,11 @@ class WebSocket:
         # A loop over the bytes would be many times slower than one long number.
         masked = int.from_bytes(payload, "big") ^ int.from_bytes((mask * (length // 4 + 1))[:length], "big")
         self.unsent += bytes([_FINAL_BIT | kind, *size]) + mask + masked.to_bytes(length, "big")
+
+    def send_close(self) -> None:
+        """Writes a Close frame, which also answers one from the other side."""
+        self.send(_NORMAL_CLOSURE.to_bytes(2, "big"), _CLOSE)
+        self.flush()
 
     def flush(self) -> None:
         """Leaves a failure to `receive`, which first takes the replies that have come."""

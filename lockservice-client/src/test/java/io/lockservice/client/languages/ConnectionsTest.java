@@ -136,6 +136,56 @@ class ConnectionsTest {
         }
     }
 
+    /** The grant arrives with a keep-alive, which waits for 20 s at the cell. So only the write can notice the silence in time. */
+    @ParameterizedTest
+    @FieldSource(SMALL)
+    void aWaiterFollowsTheCallThatHasLeftASilentReplica(Language language) throws Exception {
+        try (Balancer first = new Balancer(cell.urls()[0]);
+                Driver holder = new Driver(language, language.sources(), settings(cell.urls()[1], LONG, true));
+                Driver waiter = new Driver(
+                        language, language.sources(), settings(first.url() + "," + cell.urls()[1], LONG, true))) {
+            String lock = name(holder, "lock");
+            holder.ask("lock", lock);
+            waiter.send("lock", lock);
+            waiter.askUntil(state -> state.contains("\"waiters\":[{"), "get", "/v1/locks" + lock);
+            first.silence();
+            waiter.ask("write", name(waiter, "file"), "moved");
+            holder.ask("release");
+            String token = assertTimeout(Duration.ofSeconds(15), () -> waiter.awaitResult("lock", 0));
+            assertTrue(token.matches("\\d+"), token);
+        }
+    }
+
+    @Test
+    void rejectedCallsBackOffUntilTheirDeadline() throws Exception {
+        byte[] rejection = "{\"status\":503,\"code\":\"overloaded\",\"detail\":\"busy\"}".getBytes(UTF_8);
+        HttpServer replica = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100);
+        replica.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.getResponseHeaders().set("Lockservice-Replica", "1");
+                exchange.getResponseHeaders().set("Retry-After", "1");
+                exchange.sendResponseHeaders(503, rejection.length);
+                exchange.getResponseBody().write(rejection);
+            }
+        });
+        replica.start();
+        Map<String, String> variables = Map.of(
+                "LOCKSERVICE_CELL", "http://127.0.0.1:" + replica.getAddress().getPort(), "DRIVER_HTTP", "1");
+        try (Drivers drivers =
+                new Drivers(Language.SMALL, new Driver.Settings(LONG, Duration.ofSeconds(10), variables))) {
+            drivers.each(driver -> {
+                for (int i = 0; i < 20; i++) {
+                    driver.send("get", "/v1/whoami");
+                }
+                assertEquals("error unavailable", driver.awaitResult("get", 19));
+                // Three pauses of at least 2.5 s fit, and the last attempt. The first few pauses are shorter.
+                assertTrue(further(driver) <= 20 * 4 + 5, driver::toString);
+            });
+        } finally {
+            replica.stop(0);
+        }
+    }
+
     @ParameterizedTest
     @FieldSource(SMALL)
     void anUpgradeWithoutAnAnswerHoldsUpNoCall(Language language) throws Exception {
@@ -156,7 +206,7 @@ class ConnectionsTest {
             first.delayReplies(Duration.ofMillis(600));
             second.delayReplies(Duration.ofMillis(600));
             drivers.each(driver -> {
-                // Without a budget, each of the 32 calls that are under way would have a hedge.
+                // Of the 32 calls that are under way, only one at a time may be a probe.
                 askAtOnce(driver, 100, "get", "/v1/whoami");
                 assertTrue(further(driver) <= 20, driver::toString);
             });
@@ -279,7 +329,7 @@ class ConnectionsTest {
         for (Language language : Language.SMALL) {
             List<Driver> fleet = new ArrayList<>();
             try {
-                // A hedge can move a program too, so only those without one count.
+                // A probe can move a program too, so only those without one count.
                 until(language + " has moved to another voter", () -> {
                     if (fleet.size() < 20) {
                         fleet.add(new Driver(language, language.sources(), settings));

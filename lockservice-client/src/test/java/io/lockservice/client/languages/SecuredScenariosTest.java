@@ -103,7 +103,7 @@ class SecuredScenariosTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PYTHON", "GO", "NODE"})
-    void aNeedlessHedgeLeavesTheQueueOfHandshakes(Language language) throws Exception {
+    void aNeedlessProbeLeavesTheQueueOfHandshakes(Language language) throws Exception {
         try (Balancer slow = new Balancer(secured.url());
                 ServerSocket crowded = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             slow.delayReplies(Duration.ofSeconds(1));
@@ -114,10 +114,10 @@ class SecuredScenariosTest {
             try (Driver driver =
                     new Driver(language, language.sources(), new Driver.Settings(LEASE, TIMEOUT, variables))) {
                 assertTrue(driver.ask("get", "/v1/whoami").contains("\"app\""), driver::toString);
-                try (Socket hedge = crowded.accept()) {
+                try (Socket probe = crowded.accept()) {
                     // A handshake that stays in the queue ends only with the timeout.
-                    hedge.setSoTimeout((int) TIMEOUT.toMillis() / 2);
-                    assertTrue(hedge.getInputStream().readAllBytes().length > 0);
+                    probe.setSoTimeout((int) TIMEOUT.toMillis() / 2);
+                    assertTrue(probe.getInputStream().readAllBytes().length > 0);
                 }
             }
         }

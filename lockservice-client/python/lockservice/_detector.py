@@ -1,0 +1,118 @@
+"""Decides for all calls of a client whether a connection is dead or only slow.
+
+While calls are late at a silent address, the detector searches for a replica that responds, with one of these calls at
+a time as its probe. The first response decides whether the client leaves. docs/reference/failover.md has the rules.
+"""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Container
+
+from ._attempt import Attempt
+from ._clock import LATE_SECONDS
+from ._replica import Replica
+from ._settings import Address
+
+# For each address of the client. The fewer addresses it has, the more likely several replicas are behind one.
+MIN_RECONNECT_SECONDS = 0.5
+_MAX_RECONNECT_SECONDS = 10
+
+# A search for a keep-alive slows down this many times later than other searches, because a lease is at risk.
+_KEEP_ALIVE_URGENCY = 2
+
+
+class _Search:
+    """Probes each address once, and then goes around at growing intervals, on new connections."""
+
+    def __init__(self, is_for_keep_alive: bool, started: float) -> None:
+        self.is_for_keep_alive = is_for_keep_alive
+        self.started = self.probed = self.connected = started
+        # The last probe at each address, and its first new connection.
+        self.asked: dict[Replica, float] = {}
+        self.first_reconnect: dict[Replica, float] = {}
+
+
+class FailureDetector:
+    """It has no mutex, which a fork could leave locked. A race between two threads costs at most one more probe."""
+
+    def __init__(self) -> None:
+        # The recent response time.
+        self.round_trip = 0.0
+        # The addresses that have not responded since an attempt there was late or failed, and when that was sent.
+        self._suspects: dict[Replica, float] = {}
+        self._search: _Search | None = None
+
+    def late(self, attempt: Attempt) -> float:
+        return min(max(LATE_SECONDS, 2 * self.round_trip), attempt.timeout)
+
+    def overdue(self, attempt: Attempt) -> float:
+        """Keep-alives overlap on a slow link, so that the lease is renewed more often than once in a round trip."""
+        limit = 2 * attempt.timeout if attempt.is_keep_alive else math.inf
+        return min(max(attempt.timeout, 2 * self.round_trip), limit)
+
+    def suspect(self, attempt: Attempt, replica: Replica) -> None:
+        """The client leaves this replica if a later attempt on another connection succeeds first."""
+        self._suspects.setdefault(replica, attempt.sent_at)
+
+    def probe(
+        self, late: Attempt, replica: Replica, waited: float, order: list[Replica], listed: Container[Address]
+    ) -> Replica | None:
+        """Returns where to send the call of this attempt as the next probe, or None if no probe is due.
+
+        A new search counts as `waited` old. A keep-alive takes the search over, because other calls may be waiting for
+        a disk.
+        """
+        if replica.silence() < self.late(late):
+            return None
+        self.suspect(late, replica)
+        now, search, overdue = time.monotonic(), self._search, self.overdue(late)
+        if not search or now - search.probed > _MAX_RECONNECT_SECONDS:
+            search = self._search = _Search(late.is_keep_alive, now - waited)
+        if late.is_keep_alive and not search.is_for_keep_alive:
+            search.is_for_keep_alive, search.asked = True, {}
+        asked = search.asked
+        asked.setdefault(replica, late.sent_at)
+        chosen = min(order, key=lambda each: asked.get(each, -math.inf))
+        is_first_round = chosen not in asked
+        # The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
+        grown = (search.connected - search.started) / (_KEEP_ALIVE_URGENCY if search.is_for_keep_alive else 1)
+        least = max(MIN_RECONNECT_SECONDS * len(order), min(2 * self.round_trip, overdue))
+        reconnect = min(max(least, grown), _MAX_RECONNECT_SECONDS)
+        interval = self.late(late) if is_first_round else min(reconnect, overdue)
+        # The millisecond makes up for rounding.
+        if now + 0.001 < search.probed + (interval if search.is_for_keep_alive == late.is_keep_alive else overdue):
+            return None
+        search.probed = asked[chosen] = now
+        if is_first_round:
+            search.connected = now
+        elif now + 0.001 >= search.connected + reconnect:
+            search.connected = now
+            search.first_reconnect.setdefault(chosen, now)
+            # A second handshake beside a slow one helps only if it may reach another replica.
+            chosen.reconnect(len(order) == 1 or (late.is_keep_alive and chosen.address not in listed))
+        return chosen
+
+    def responded(self, attempt: Attempt, replica: Replica) -> set[Replica]:
+        """Takes note of a final response. Returns the replicas that this attempt has overtaken."""
+        elapsed, search, overtaken = attempt.started.elapsed(), self._search, set()
+        if (took := elapsed - attempt.wait) >= 0:
+            self.round_trip = max(took, (self.round_trip + took) / 2)
+        else:
+            # A wait that a change has ended gives only an upper bound. A follower may get no other responses.
+            self.round_trip = min(self.round_trip, elapsed)
+        for each, suspected in self._suspects.copy().items():
+            if each is not replica and suspected < attempt.sent_at:
+                self._suspects.pop(each, None)
+                if each.silence() > elapsed:
+                    overtaken.add(each)
+        if not attempt.is_stale:
+            self._suspects.pop(replica, None)
+        if search and attempt.sent_at >= search.first_reconnect.get(replica, math.inf):
+            overtaken.add(replica)
+        if overtaken:
+            self._search = None
+        elif search and not attempt.is_stale and replica in search.asked:
+            self._search, self._suspects = None, {}
+        return overtaken
