@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The cell that a client belongs to, by its id. The answer of another cell begins a search for the own one at all addresses. Only if that
- * fails does the client follow the other cell. The small clients have the same rules: see docs/reference/failover.md. Confined to the
+ * fails does the client follow the other cell. The small clients have the same rules: see docs/reference/replica-choice.md. Confined to the
  * loop, except for {@link #id}.
  */
 final class OwnCell {
