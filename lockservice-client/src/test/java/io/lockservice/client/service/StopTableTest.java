@@ -97,7 +97,9 @@ class StopTableTest {
         if (holder == Holder.SHARD) {
             lock = NAME + "/shards/0";
             var shards = program.get(() -> service.ownShards(NAME, 1, (shard, hold) -> work(hold, checks)));
-            return () -> shards.setWeight(0);
+            return () -> {
+                var unused = shards.setWeight(0);
+            };
         }
         if (holder == Holder.BLOCK) {
             var unused = program.begin(() -> {
