@@ -13,7 +13,7 @@ import time
 from collections import deque
 from collections.abc import Callable
 
-from ._process import PerProcess, start_thread
+from ._process import PerProcess, current_process, start_thread
 
 # A child process would share an epoll with its parent.
 Selector = getattr(selectors, "PollSelector", selectors.SelectSelector)
@@ -30,6 +30,7 @@ class Loop:
         # These run once after a round, so that many requests cost one write.
         self.settling: set[Callable[[], None]] = set()
         self._moved = time.monotonic()
+        self._process = current_process()
         self._bell, self._ear = socket.socketpair()
         self._is_rung = False
         self.selector.register(self._ear, selectors.EVENT_READ, self)
@@ -71,6 +72,7 @@ class Loop:
                     self._step(key.data.sweep)
 
     def _step(self, step: Callable[[], None]) -> None:
+        self._process.end_thread_if_inherited()
         self._moved = time.monotonic()
         try:
             step()

@@ -23,6 +23,11 @@ class Process:
     def is_current(self) -> bool:
         return self is current_process()
 
+    def end_thread_if_inherited(self) -> None:
+        """For a thread of the client. gevent can run an inherited greenlet once more before it kills that greenlet."""
+        if not self.is_current():
+            raise _Forked
+
 
 _processes: dict[int, Process] = {}
 
@@ -62,18 +67,17 @@ class _Forked(BaseException):
 def start_thread(name: str, target: Callable[..., object], *arguments: object) -> None:
     """Starts a daemon thread that no child process inherits. Raises RuntimeError if Python is exiting."""
     monkey = sys.modules.get("gevent.monkey")
-    is_greenlet = monkey and monkey.is_module_patched("threading")
 
     def run() -> None:
-        own = {sys.modules["gevent"].getcurrent()} if is_greenlet else set()
-        _greenlets.update(own)
-        try:
-            with suppress(_Forked):
-                target(*arguments)
-        finally:
-            _greenlets.difference_update(own)
+        with suppress(_Forked):
+            target(*arguments)
 
-    threading.Thread(target=run, name=f"lockservice-{name}", daemon=True).start()
+    if monkey and monkey.is_module_patched("threading"):
+        greenlet = sys.modules["gevent"].spawn(run)
+        _greenlets.add(greenlet)
+        greenlet.rawlink(_greenlets.discard)
+    else:
+        threading.Thread(target=run, name=f"lockservice-{name}", daemon=True).start()
 
 
 def _end_inherited_threads() -> None:

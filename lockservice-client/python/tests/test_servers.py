@@ -39,6 +39,28 @@ assert os.wait()[1] == 0
 client.write(os.environ["TOP"] + "-file", "", sequencer=held.sequencer)
 """
 
+_BUSY_PROGRAM = """
+from gevent import monkey
+monkey.patch_all()
+import os, gevent, lockservice
+from lockservice._channel import Channel
+
+parent, transfer = os.getpid(), Channel.transfer
+Channel.transfer = lambda self: transfer(self) if os.getpid() == parent else os._exit(1)
+client = lockservice.Client(timeout=60)
+def read():
+    while os.getpid() == parent:
+        client.request("GET", "/v1/whoami")
+readers = [gevent.spawn(read) for _ in range(8)]
+for _ in range(100):
+    client.request("GET", "/v1/whoami")
+    if os.fork() == 0:
+        gevent.idle()
+        os._exit(0)
+    assert os.wait()[1] == 0
+gevent.killall(readers)
+"""
+
 
 def _variables() -> dict[str, str]:
     return {**os.environ, "TOP": f"/ls/local/servers/{uuid.uuid4()}"}
@@ -98,7 +120,15 @@ class GeventTest(unittest.TestCase):
     def test_a_child_inherits_no_greenlet_of_the_client(self) -> None:
         for transport in ("channel", "http"):
             with self.subTest(transport):
-                subprocess.run([sys.executable, "-c", _FORKING_PROGRAM, transport], env=_variables(), check=True)
+                self.assertNotIn("KeyError", self.run_program(_FORKING_PROGRAM, transport))
+
+    def test_a_child_does_not_serve_the_channel_of_a_busy_parent(self) -> None:
+        self.run_program(_BUSY_PROGRAM)
+
+    def run_program(self, *arguments: str) -> str:
+        ended = subprocess.run([sys.executable, "-c", *arguments], env=_variables(), capture_output=True, text=True)
+        self.assertEqual(0, ended.returncode, ended.stderr)
+        return ended.stderr
 
 
 def _get(url: str) -> bytes:
