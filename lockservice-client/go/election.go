@@ -47,6 +47,9 @@ func (c *Client) Elect(
 		}
 		var pause time.Duration
 		switch {
+		case !stillLed && lock.loss() == "":
+			// A leader that steps down immediately must not flood the cell.
+			pause = firstPause
 		case !stillLed:
 		case err == nil || ctx.Err() != nil:
 			return err

@@ -66,9 +66,11 @@ class Candidacy {
         if (elapsed() >= STEADY_MS) this.#nextPauseMs = FIRST_PAUSE_MS;
         const stillLeads = await this.#isConfirmed(lock, session);
         logEnd(session.loss || this.#whyEnded(result, session));
-        if (result.status === 'fulfilled') return stillLeads ? undefined : 0;
+        // A leader that steps down immediately must not flood the cell.
+        const afterStopMs = session.loss ? 0 : FIRST_PAUSE_MS;
+        if (result.status === 'fulfilled') return stillLeads ? undefined : afterStopMs;
         const error = result.reason;
-        const pauseMs = stillLeads ? this.#pauseAfter(error) : 0;
+        const pauseMs = stillLeads ? this.#pauseAfter(error) : afterStopMs;
         if (
             stillLeads ||
             (![lock.signal.reason, lock.stepSignal.reason].includes(error) && Object(error).name !== 'AbortError')

@@ -170,7 +170,7 @@ class Candidacy:
         if term.started.elapsed() >= _STEADY_SECONDS:
             self._next_pause = _FIRST_PAUSE_SECONDS
         if not still_leads:
-            longest = 0.0
+            longest = _FIRST_PAUSE_SECONDS if term.has_stepped_down() else 0
         elif failure is None:
             return None
         elif self._sessions.cell.is_temporary(failure):

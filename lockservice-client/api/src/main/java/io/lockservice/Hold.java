@@ -55,8 +55,11 @@ public interface Hold extends AutoCloseable {
 
     /**
      * Gives up the leadership, but keeps the program a candidate. This method requests a stop and returns immediately. When the callback has
-     * returned, the client releases the lock and joins the end of the queue. If no other candidate is waiting, this program is elected
-     * again. Any thread may call this method. It does nothing unless the state is {@link HoldState#HELD}.
+     * returned, the client releases the lock, pauses for up to half a second, and joins the end of the queue. A callback that
+     * outlasts its {@link LockOption#stopTimeout} loses the lock, and an exception that it throws is only logged.
+     *
+     * <p>If no other candidate is waiting, this program is elected again. Any thread may call this method.
+     * It does nothing unless the state is {@link HoldState#HELD}.
      *
      * @throws IllegalStateException if this is not the hold of a leader or a shard
      */

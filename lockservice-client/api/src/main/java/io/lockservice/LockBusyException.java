@@ -30,7 +30,10 @@ public final class LockBusyException extends CellException {
         return name;
     }
 
-    /** Returns the holders that the cell reported. The list is empty during a lock-delay, or if this client may not read the lock. */
+    /**
+     * Returns the holders that the cell reported. The list is empty during a lock-delay, if this client may not read the lock, or if the
+     * holder released the lock just as the wait expired.
+     */
     public List<LockHolder> holders() {
         return List.of(holders);
     }

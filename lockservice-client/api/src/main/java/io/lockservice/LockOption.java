@@ -51,8 +51,8 @@ public interface LockOption {
 
     /**
      * Sets how long the client waits for a leader's or a shard's callback after it has requested a stop. The first half is the grace
-     * period, after which a callback that has not seen the stop is interrupted. The client always waits for at least its own timeout. If
-     * the callback has not returned by then, the lock is lost.
+     * period, after which a callback that has not seen the stop is interrupted. If the callback has not returned when the stop
+     * timeout expires, the lock is lost. A stop timeout below the client's timeout shortens only the grace period.
      *
      * <p>By default the grace period is half the client's timeout. The client then waits for its timeout, or 30 s for a shard.
      */

@@ -332,8 +332,8 @@ public final class Session {
     }
 
     /**
-     * Completes with {@code release}, but fails when the current lease has expired, after at least a second. From then on the cell frees
-     * the locks by itself. All leases expire during the same outage, so the waits of a shutdown do not add up. Must be called on the loop.
+     * Completes with {@code release}, but fails when the current lease has expired, after at least a second. The cell frees
+     * the locks by itself, at most a lease after it is available again. All leases expire during the same outage, so the waits of a shutdown do not add up. Must be called on the loop.
      *
      * @hidden
      */

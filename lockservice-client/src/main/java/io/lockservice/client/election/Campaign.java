@@ -161,6 +161,8 @@ public final class Campaign {
             }
             if (failure != null) {
                 workFailed(failure);
+            } else if (again && !isEnding && term.hasSteppedDown) {
+                loop.after(pauses.delayMs(1), this::queue);
             } else if (again && !isEnding) {
                 queue();
             } else {
@@ -198,6 +200,7 @@ public final class Campaign {
     public final class Term {
         private final HeldLock lock;
         private final AtomicBoolean hasEnded = new AtomicBoolean();
+        private volatile boolean hasSteppedDown;
 
         private Term(HeldLock lock) {
             this.lock = lock;
@@ -211,6 +214,11 @@ public final class Campaign {
         /** The program gives the leadership up. */
         public void ends(String why) {
             logEnd(System.Logger.Level.INFO, why);
+        }
+
+        /** Makes the candidate pause before it queues again, so that a leader that steps down immediately does not flood the cell. */
+        public void stepsDown() {
+            hasSteppedDown = true;
         }
 
         /** The lock is lost, or may be. */

@@ -31,7 +31,7 @@ public abstract class PendingLock {
     protected final Promise<WaitResult> outcome = Promise.promise();
 
     /**
-     * Released form of {@link #outcome}.
+     * For subclasses that were compiled against earlier versions. Completes {@link #outcome}.
      *
      * @hidden
      */

@@ -14,7 +14,7 @@ import java.util.List;
  * @hidden
  */
 public sealed interface WaitResult {
-    /** Returns the result as the public methods of the full client report it. */
+    /** Returns the result as the public methods of the full client report it. They throw {@link LockHeldException} for all but a grant. */
     Future<HeldLock> toLock();
 
     /** Whether the cell rejected a request because the lock is held or in its lock-delay. */

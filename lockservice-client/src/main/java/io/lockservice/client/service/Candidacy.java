@@ -71,7 +71,9 @@ final class Candidacy implements Resource, Campaign.Work {
             return Future.succeededFuture();
         }
         ClientHold hold = leading;
-        boolean isShutdown = kind.isBean() || calls.lifecycle.phase() != ClientPhase.OPEN;
+        ServiceParts.BeanOption bean = kind.bean();
+        boolean isShutdown =
+                (bean != null && bean.isClosing().getAsBoolean()) || calls.lifecycle.phase() != ClientPhase.OPEN;
         hold.stop(isShutdown ? StopReason.SHUTDOWN : StopReason.CANDIDACY_ENDED, null);
         // A callback that has called System.exit never returns, so the shutdown hook releases its lock.
         return hold.unused()
@@ -121,7 +123,7 @@ final class Candidacy implements Resource, Campaign.Work {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "an interrupt has cut the work for " + name + " short"
-                            + (hold.phase().ownsLock() ? advice : ""));
+                            + (hold.phase().ownsLock() ? advice : ", because the lock was lost"));
         } else if (wasTold && thrown != null) {
             LOG.log(System.Logger.Level.WARNING, "the former leader of " + name + " has failed", thrown);
         } else if (!wasTold && thrown == null && kind.endsAt() != Campaign.EndsAt.ANY_ERROR) {

@@ -152,7 +152,10 @@ final class ClientHold implements Hold, Resource {
             Hold.super.stepDown();
             return;
         }
-        safeNanos();
+        if (!isActive()) {
+            return;
+        }
+        leader.term.stepsDown();
         machine.stop(
                 StopReason.STEP_DOWN.text, kind.graceMs(calls.client.retries().operationTimeoutMs()));
         machine.check();

@@ -46,8 +46,7 @@ final class HoldMachine {
     /** The application checks its hold. */
     synchronized HoldState check() {
         boolean isHolder = leader == null || leader.is(Thread.currentThread());
-        phase = phase.after(isHolder ? Event.CHECK_BY_HOLDER : Event.CHECK);
-        if (phase == HoldPhase.STOP_SEEN) {
+        if (move(isHolder ? Event.CHECK_BY_HOLDER : Event.CHECK) && phase == HoldPhase.STOP_SEEN) {
             failure = "was not lost, but this code saw a request to stop and may be incomplete: " + reason;
             clearInterrupt();
         }
@@ -98,9 +97,9 @@ final class HoldMachine {
         return move(Event.CLOSE);
     }
 
-    /** Adding a listener counts as a check, and so does running the listener. */
+    /** Adding a listener counts as a check, although it reports nothing to its caller. */
     synchronized void listen(Runnable listener) {
-        check();
+        move(Event.CHECK);
         listeners.add(listener);
         if (reason != null) {
             notifyApplication(reason);

@@ -28,7 +28,7 @@ enum HoldPhase {
     RELEASED(HoldState.RELEASED);
 
     enum Event {
-        /** A thread other than the leader's callback checks the hold. */
+        /** A thread other than the leader's callback checks the hold, or any thread adds a listener. */
         CHECK,
         /** The leader's callback checks the hold. A hold outside an election belongs to no thread, so every check counts. */
         CHECK_BY_HOLDER,

@@ -10,6 +10,7 @@ import io.lockservice.client.protocol.Checked;
 import io.lockservice.client.time.Lease;
 import io.lockservice.spi.Options;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a list of {@link LockOption}s asks for.
@@ -17,7 +18,8 @@ import java.util.List;
  * @param permits 0 unless the name is a semaphore
  * @param endsAt the errors that end a candidacy
  * @param givenStopMs the application's {@code stopTimeout}; 0 if there is none
- * @param defaultStopMs the stop timeout of a shard or a Spring bean; 0 for other holds
+ * @param defaultStopMs the stop timeout of a shard; 0 for other holds
+ * @param bean null unless the candidate is a Spring bean
  */
 record LockKind(
         LockOptions options,
@@ -26,7 +28,7 @@ record LockKind(
         Campaign.EndsAt endsAt,
         long givenStopMs,
         long defaultStopMs,
-        boolean isBean) {
+        ServiceParts.@Nullable BeanOption bean) {
     private static final long SHARD_STOP_MS = 30_000;
 
     /** The calls that take options. */
@@ -43,8 +45,7 @@ record LockKind(
         LockOptions options = LockOptions.exclusive().withOwnActor();
         int permits = 0;
         long stopMs = 0;
-        long defaultStopMs = use == Use.SHARDS ? SHARD_STOP_MS : 0;
-        boolean isBean = false;
+        ServiceParts.BeanOption bean = null;
         boolean leads = use == Use.ELECTION || use == Use.SHARDS;
         for (LockOption each : given) {
             if (each instanceof Options.Shared) {
@@ -66,9 +67,8 @@ record LockKind(
                 require(
                         use == Use.BLOCKING,
                         "reentrant is an option of lock and tryLock, which know the holder's thread");
-            } else if (each instanceof ServiceParts.BeanOption bean) {
-                isBean = true;
-                defaultStopMs = bean.stopTimeout().toMillis();
+            } else if (each instanceof ServiceParts.BeanOption option) {
+                bean = option;
             } else if (each instanceof Options.RetryOnError) {
                 require(leads, "retryOnError is an option of elections; leave it out for a lock");
             } else if (each instanceof Options.StopTimeout stop) {
@@ -78,23 +78,32 @@ record LockKind(
                 throw new IllegalArgumentException("this client does not know the option " + each);
             }
         }
-        Campaign.EndsAt endsAt = use == Use.SHARDS || isBean
+        Campaign.EndsAt endsAt = use == Use.SHARDS || bean != null
                 ? Campaign.EndsAt.NO_ERROR
                 : given.contains(LockOption.retryOnError()) ? Campaign.EndsAt.REFUSAL : Campaign.EndsAt.ANY_ERROR;
         return new LockKind(
-                options, permits, given.contains(LockOption.reentrant()), endsAt, stopMs, defaultStopMs, isBean);
+                options,
+                permits,
+                given.contains(LockOption.reentrant()),
+                endsAt,
+                stopMs,
+                use == Use.SHARDS ? SHARD_STOP_MS : 0,
+                bean);
     }
 
     /** How long a callback may take to see a stop request before the client interrupts it. */
     long graceMs(long timeoutMs) {
         // The interrupt must come before a Spring context with a short timeout stops waiting.
-        long defaultMs = isBean ? Math.min(timeoutMs, defaultStopMs) : timeoutMs;
+        long defaultMs = bean == null
+                ? timeoutMs
+                : Math.min(timeoutMs, bean.stopTimeout().toMillis());
         return (givenStopMs > 0 ? givenStopMs : defaultMs) / 2;
     }
 
     /** How long the client waits for a callback or a block after a stop request. */
     long stopMs(long timeoutMs) {
-        return Math.max(timeoutMs, givenStopMs > 0 ? givenStopMs : defaultStopMs);
+        long ownMs = givenStopMs > 0 ? givenStopMs : defaultStopMs;
+        return Math.max(timeoutMs, bean == null ? ownMs : bean.stopTimeout().toMillis());
     }
 
     private static void require(boolean condition, String otherwise) {

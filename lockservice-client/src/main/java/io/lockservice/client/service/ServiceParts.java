@@ -7,6 +7,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * What a {@link LockService} is built on, for the starter and the test kit.
@@ -15,12 +16,13 @@ import java.util.Optional;
  */
 public record ServiceParts(LockServiceClient client, SessionOptions sessions, boolean isClosed) {
     /**
-     * Marks the candidacy of a Spring bean. The bean stays a candidate after any error, and the candidacy ends only when its context stops.
+     * Marks the candidacy of a Spring bean. The bean stays a candidate after any error.
      *
      * @param stopTimeout how long the context waits for the callback
+     * @param isClosing whether the context is shutting down. Its client may belong to a parent context that stays open
      * @hidden
      */
-    public record BeanOption(Duration stopTimeout) implements LockOption {}
+    public record BeanOption(Duration stopTimeout, BooleanSupplier isClosing) implements LockOption {}
 
     /** Same as {@link Hold#isHeld}, but the client does not take it for a sign that the program's work looks at its hold. */
     public static boolean isHeld(Hold hold) {

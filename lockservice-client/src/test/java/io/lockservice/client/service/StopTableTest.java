@@ -113,7 +113,10 @@ class StopTableTest {
             case LEADER -> service.async().startCandidacy(NAME, hold -> work(hold, checks));
             case BEAN ->
                 service.async()
-                        .startCandidacy(NAME, hold -> work(hold, checks), new ServiceParts.BeanOption(PHASE_TIMEOUT));
+                        .startCandidacy(
+                                NAME,
+                                hold -> work(hold, checks),
+                                new ServiceParts.BeanOption(PHASE_TIMEOUT, () -> true));
             default -> service.async().startCandidacy(NAME + "-other", Hold::waitLost);
         };
         return () -> candidacy.cancel(true);

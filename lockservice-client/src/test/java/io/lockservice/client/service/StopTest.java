@@ -273,6 +273,34 @@ class StopTest {
     }
 
     @Test
+    void aLeaderThatStepsDownImmediatelyPausesBetweenItsTerms() {
+        BlockingQueue<Long> beganNanos = new LinkedBlockingQueue<>();
+        candidacy = own.async().startCandidacy(NAME, hold -> {
+            beganNanos.add(program.nanoTime());
+            hold.stepDown();
+        });
+        program.passUntil("the second term begins", 5, () -> beganNanos.size() > 1);
+        long firstNanos = beganNanos.remove();
+        assertThat(Duration.ofNanos(beganNanos.remove() - firstNanos)).isGreaterThanOrEqualTo(Duration.ofMillis(250));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBeanThatHangsKeepsItsLockOnlyIfItsContextShutsDown(boolean isClosing) {
+        LeaderWork<?> hanging = hold -> {
+            worker.complete(Thread.currentThread());
+            stepEnds.acquireUninterruptibly();
+        };
+        candidacy = own.async()
+                .startCandidacy(
+                        NAME, hanging, new ServiceParts.BeanOption(Duration.ofMillis(STOP_MS), () -> isClosing));
+        program.passUntil("the work is in its step", 5, worker::isDone);
+        stop(End.CANCEL);
+        program.pass(STOP_MS + 2 * LEASE_MS);
+        assertEquals(isClosing, program.isLocked(NAME));
+    }
+
+    @Test
     void aCloseWaitsForTheStopTimeAndNamesTheWorkThatOutlastsIt() {
         lead(hold -> {
             worker.complete(Thread.currentThread());

@@ -11,6 +11,7 @@ import io.lockservice.client.service.ServiceParts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@link LockService#elect} for a bean, with the events of its terms. Thread-safe. */
@@ -25,6 +26,7 @@ final class BeanCandidacy {
     private final LeaderListeners listeners;
     private final Thread candidate;
     private final Duration timeout;
+    private final BooleanSupplier isClosing;
     private volatile @Nullable Term term;
 
     /** The context waits for the longer of the two timeouts. A {@code stopTimeout} of zero means that the bean sets none. */
@@ -35,7 +37,9 @@ final class BeanCandidacy {
             LeaderWork<?> work,
             LeaderListeners listeners,
             Duration phaseTimeout,
-            Duration stopTimeout) {
+            Duration stopTimeout,
+            BooleanSupplier isClosing) {
+        this.isClosing = isClosing;
         this.timeout = stopTimeout.compareTo(phaseTimeout) > 0 ? stopTimeout : phaseTimeout;
         this.role = role;
         this.work = work;
@@ -53,7 +57,10 @@ final class BeanCandidacy {
         try {
             if (ServiceParts.of(service).isPresent()) {
                 service.elect(
-                        lock, this::lead, new ServiceParts.BeanOption(timeout), LockOption.stopTimeout(stopTimeout));
+                        lock,
+                        this::lead,
+                        new ServiceParts.BeanOption(timeout, isClosing),
+                        LockOption.stopTimeout(stopTimeout));
             } else {
                 // Another implementation knows only the public options.
                 service.elect(lock, this::lead, LockOption.retryOnError(), LockOption.stopTimeout(timeout));
@@ -110,7 +117,7 @@ final class BeanCandidacy {
                         System.Logger.Level.WARNING,
                         "the leader of " + role
                                 + " has not handed over, but the application stops now; return from lead()"
-                                + " when the hold is lost, or raise the stopTimeout of @Leads");
+                                + " when isHeld() is false, or raise the stopTimeout of @Leads");
                 break;
             }
             try {

@@ -92,7 +92,10 @@ public final class LeaderBeans
         }
         LockService service = application.getBean(LockService.class);
         LeaderListeners listeners = new LeaderListeners(application);
-        candidates.put(lock, () -> new BeanCandidacy(service, lock, role, work, listeners, timeout, stopTimeout));
+        candidates.put(
+                lock,
+                () -> new BeanCandidacy(
+                        service, lock, role, work, listeners, timeout, stopTimeout, application::isClosed));
     }
 
     @Override
