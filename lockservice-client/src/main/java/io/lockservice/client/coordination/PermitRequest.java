@@ -119,7 +119,7 @@ public final class PermitRequest extends PendingLock {
         return slotRequest.result().transform(result -> {
             if (result.result() instanceof WaitResult.Granted granted && !hasEnded) {
                 lockRequests.remove(slotRequest);
-                deliverPermit(granted.lock());
+                deliverPermit(granted.locks().get(0));
                 return Future.succeededFuture(true);
             }
             sessionSemaphore().unclaim(slot);
@@ -247,7 +247,7 @@ public final class PermitRequest extends PendingLock {
             semaphore.unclaim(permit.name());
             semaphore.leave();
         });
-        outcome.complete(new WaitResult.Granted(permit));
+        outcome.complete(new WaitResult.Granted(List.of(permit)));
     }
 
     void fail(Throwable cause) {

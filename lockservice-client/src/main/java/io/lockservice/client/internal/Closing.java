@@ -110,16 +110,16 @@ public final class Closing {
     public Future<Void> orExit(Future<Void> work, BooleanSupplier isExiting, long stopMs) {
         Promise<Void> over = Promise.promise();
         work.onComplete(ended -> over.tryComplete());
-        lookForExit(over, isExiting, stopMs);
+        pollForExit(over, isExiting, stopMs);
         return over.future();
     }
 
-    private void lookForExit(Promise<Void> over, BooleanSupplier isExiting, long leftMs) {
+    private void pollForExit(Promise<Void> over, BooleanSupplier isExiting, long leftMs) {
         if (over.future().isComplete() || isExiting.getAsBoolean()) {
             over.tryComplete();
         } else if (leftMs > 0) {
             loop.within(WORK_EXIT_CHECK_MS, over.future())
-                    .onSuccess(waited -> lookForExit(over, isExiting, leftMs - WORK_EXIT_CHECK_MS));
+                    .onSuccess(waited -> pollForExit(over, isExiting, leftMs - WORK_EXIT_CHECK_MS));
         }
     }
 
@@ -217,7 +217,7 @@ public final class Closing {
         boolean interrupted = Thread.interrupted();
         try {
             waitFor(closed, timeoutMs, outlastsWork);
-            return hasSucceeded(closed);
+            return closed.isDone() && !closed.isCompletedExceptionally();
         } catch (InterruptedException e) {
             interrupted = true;
             keepJvmUntil(closed);
@@ -238,10 +238,6 @@ public final class Closing {
                 return;
             }
         }
-    }
-
-    private static boolean hasSucceeded(CompletableFuture<Void> closed) {
-        return closed.isDone() && !closed.isCompletedExceptionally();
     }
 
     /** Knows the event loops of Netty and Reactor by name, because the client does not depend on these. */

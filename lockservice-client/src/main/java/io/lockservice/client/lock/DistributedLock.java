@@ -127,12 +127,22 @@ public final class DistributedLock {
             if (names.isEmpty()) {
                 return Pending.of(new HeldLocks(this, Map.of()));
             }
-            MultiLockRequest request = MultiLockRequest.start(this, names, options);
-            return new Pending<>(request.held().map(last -> request.locks()), request::cancel)
-                    .undoneBy(HeldLocks::release);
+            MultiLockRequest request = new MultiLockRequest(this, names, options);
+            return new Pending<>(request.result().compose(this::toLocks), request::cancel).undoneBy(HeldLocks::release);
         } catch (LockServiceException e) {
             return Pending.failed(e);
         }
+    }
+
+    private Future<HeldLocks> toLocks(WaitResult result) {
+        if (result instanceof WaitResult.Granted granted) {
+            Map<String, HeldLock> held = new TreeMap<>();
+            granted.locks().forEach(each -> held.put(each.name(), each));
+            return Future.succeededFuture(new HeldLocks(this, held));
+        }
+        Throwable failure = result.toLock().cause();
+        return Future.failedFuture(
+                result instanceof WaitResult.Busy busy ? Problems.namingLock(busy.name(), failure) : failure);
     }
 
     /**

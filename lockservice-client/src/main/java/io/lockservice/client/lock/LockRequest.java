@@ -260,15 +260,14 @@ public final class LockRequest extends PendingLock {
         stopWaiting(State.DELIVERED);
         HeldLock lock = source.addHolder(options.actor());
         withdrawn.tryComplete();
-        outcome.complete(new WaitResult.Granted(lock));
+        outcome.complete(new WaitResult.Granted(List.of(lock)));
     }
 
     private void onStillQueued(AcquirePolls currentPolls, long sentNanos) {
         failedPollCount = 0;
         if (isWaitOver()) {
-            String detail = name + " was still held when the wait was over";
-            fetchBusy(session, name, detail)
-                    .otherwise(new WaitResult.Busy(name, detail, List.of(), 0))
+            // Without a response, the timer of the wait ends this request.
+            fetchBusy(session, name, name + " was still held when the wait was over")
                     .onSuccess(this::end);
         } else if (TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - sentNanos) < pollMs / 2) {
             loop.after(PAUSE_AFTER_EARLY_REPLY_MS, () -> poll(currentPolls));
@@ -277,15 +276,18 @@ public final class LockRequest extends PendingLock {
         }
     }
 
-    /** Asks the cell for the holders and waiters of a lock that was not free. */
+    /** Asks the cell for the holders and waiters of a lock that was not free. A caller may be allowed to lock, but not to read. */
     static Future<WaitResult> fetchBusy(Session session, String name, String detail) {
         return session.call(LockApi.getLock(name))
                 .future()
-                .map(lock -> new WaitResult.Busy(
+                .<WaitResult>map(lock -> new WaitResult.Busy(
                         name,
                         detail,
                         LockApi.offered(lock.holders()),
-                        lock.waiters().size()));
+                        lock.waiters().size()))
+                .recover(failure -> Finality.of(failure) == Finality.REFUSED
+                        ? Future.succeededFuture(new WaitResult.Busy(name, detail, List.of(), 0))
+                        : Future.failedFuture(failure));
     }
 
     /**
@@ -319,10 +321,8 @@ public final class LockRequest extends PendingLock {
                 && held.holders().stream().anyMatch(each -> each.session().equals(session.id()));
         if (pollMs == 0 || isWaitOver() || isHeldBySession) {
             end(new WaitResult.Busy(name, refusal));
-        } else if (isTryingWithoutWait) {
-            startPolling();
         } else {
-            loop.after(PAUSE_AFTER_EARLY_REPLY_MS, () -> {
+            loop.after(isTryingWithoutWait ? 0 : PAUSE_AFTER_EARLY_REPLY_MS, () -> {
                 if (state == State.POLLING) {
                     startPolling();
                 }

@@ -1,7 +1,6 @@
 package io.lockservice.client.lock;
 
 import io.lockservice.api.ProblemCode;
-import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.OutcomeUnknownException;
@@ -54,6 +53,13 @@ public final class LockWait {
                     null);
         }
 
+        /** The locks of several nodes. */
+        public static Wanted all(List<String> names, LockOptions options, LongUnaryOperator stopMarginMs) {
+            BiFunction<Session, @Nullable Duration, PendingLock> request = (session, left) -> new MultiLockRequest(
+                    DistributedLock.of(session), names, left == null ? options : options.waitAtMost(left));
+            return new Wanted(names.get(0), request, stopMarginMs, null);
+        }
+
         /** Tells {@code setbacks} of an error that the wait outlasts. Returns false if nobody listens. */
         public boolean tell(Throwable failure) {
             if (setbacks != null) {
@@ -63,7 +69,6 @@ public final class LockWait {
         }
     }
 
-    private final LockServiceClient client;
     private final Loop loop;
     private final Retries retries;
     private final SessionKeeper sessions;
@@ -73,18 +78,13 @@ public final class LockWait {
     private final long startNanos;
     private final Promise<WaitResult> result = Promise.promise();
     private @Nullable PendingLock request;
-    private Loop.@Nullable Timer timer;
     private int failures;
     private long overdueMs;
 
-    /** Ends the step that runs between two requests. */
-    private Runnable endStep = () -> {};
-
     /** A {@code limit} of null is none. */
     public LockWait(SessionKeeper sessions, Wanted wanted, @Nullable Duration limit, System.Logger log) {
-        this.client = sessions.client();
-        this.loop = client.loop();
-        this.retries = client.retries();
+        this.loop = sessions.client().loop();
+        this.retries = sessions.client().retries();
         this.sessions = sessions;
         this.wanted = wanted;
         this.limit = limit == null ? null : Checked.wait(limit);
@@ -98,15 +98,8 @@ public final class LockWait {
      */
     public Future<WaitResult> begin() {
         if (limit != null) {
-            timer = loop.after(
-                    limit.toMillis() + CHECK_INTERVAL_MS, () -> checkForOutage(retries.answers(), CHECK_INTERVAL_MS));
+            loop.within(limit.toMillis(), result.future()).onSuccess(waited -> checkForOutage(retries.answers(), 0));
         }
-        result.future().onComplete(ignored -> {
-            endStep.run();
-            if (timer != null) {
-                timer.cancel();
-            }
-        });
         ask();
         return result.future();
     }
@@ -142,7 +135,7 @@ public final class LockWait {
                 usable.tryFail(reason);
             }
         };
-        endStep = () -> session.removeListener(listener);
+        result.future().onComplete(ended -> usable.tryComplete(session));
         session.addOwnListener(listener);
         return usable.future().andThen(ignored -> session.removeListener(listener));
     }
@@ -161,19 +154,16 @@ public final class LockWait {
         return begun.result()
                 .compose(ended -> ended instanceof WaitResult.Queued queued
                         ? LockRequest.fetchBusy(session, queued.name(), queued.detail())
-                                .recover(failure -> Finality.of(failure) == Finality.REFUSED
-                                        ? Future.succeededFuture(
-                                                new WaitResult.Busy(queued.name(), queued.detail(), List.of(), 0))
-                                        : Future.failedFuture(failure))
                         : Future.succeededFuture(ended));
     }
 
     private void ended(WaitResult ended) {
         request = null;
         if (ended instanceof WaitResult.Granted granted) {
-            HeldLock lock = granted.lock();
-            if (lock.hasEnded() || !hasTime(lock.session()) || !result.tryComplete(granted)) {
-                lock.release().onComplete(ignored -> ask());
+            boolean isUsable = granted.locks().stream().allMatch(lock -> !lock.hasEnded() && hasTime(lock.session()));
+            if (!isUsable || !result.tryComplete(granted)) {
+                Future.join(granted.locks().stream().map(HeldLock::release).toList())
+                        .onComplete(ignored -> ask());
             }
         } else if (ended instanceof WaitResult.NoResponse) {
             // The limit has passed, so this request does not wait in the cell. It runs until checkForOutage gives up.
@@ -218,14 +208,14 @@ public final class LockWait {
      */
     private void checkForOutage(long answers, long silentMs) {
         long now = retries.answers();
-        overdueMs += CHECK_INTERVAL_MS;
         boolean isSilent = now == answers && silentMs >= retries.patienceMs();
         if (isSilent || overdueMs >= Math.max(retries.patienceMs(), retries.operationTimeoutMs())) {
             Throwable cause = retries.outage();
             String last = cause == null ? "" : "; the last attempt: " + cause.getMessage();
             cancel(unavailable("the cell did not answer in time" + last + retries.becauseOfIdentity(), cause));
-        } else {
-            timer = loop.after(
+        } else if (!isOver()) {
+            overdueMs += CHECK_INTERVAL_MS;
+            loop.after(
                     CHECK_INTERVAL_MS, () -> checkForOutage(now, (now == answers ? silentMs : 0) + CHECK_INTERVAL_MS));
         }
     }

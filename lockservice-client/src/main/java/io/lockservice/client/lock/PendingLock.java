@@ -6,6 +6,7 @@ import io.lockservice.client.Pending;
 import io.lockservice.client.SessionExpiredException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +44,8 @@ public abstract class PendingLock {
     protected PendingLock(Loop loop) {
         this.loop = loop;
         this.startNanos = loop.nanoTime();
-        promise.future().onComplete(lock -> outcome.tryComplete(new WaitResult.Granted(lock)), outcome::tryFail);
+        promise.future()
+                .onComplete(lock -> outcome.tryComplete(new WaitResult.Granted(List.of(lock))), outcome::tryFail);
     }
 
     /**

@@ -14,64 +14,36 @@ import java.util.List;
  * @hidden
  */
 public sealed interface WaitResult {
-    /** Returns the result as the public methods of the full client report it. They throw {@link LockHeldException} for all but a grant. */
-    Future<HeldLock> toLock();
+    /** The caller holds all requested locks. The last lock has the newest token. */
+    record Granted(List<HeldLock> locks) implements WaitResult {}
+
+    /** The request was still queued behind another request of its session, so the request never reached the cell. */
+    record Queued(String name, String detail) implements WaitResult {}
+
+    /** The cell responded that the lock is not free. */
+    record Busy(String name, LockServiceException refusal) implements WaitResult {
+        /** Creates the result from the holders and the number of waiters that the cell reported. */
+        public Busy(String name, String detail, List<Reply.Holder> holders, int waiters) {
+            this(name, new LockHeldException(detail, holders, waiters));
+        }
+    }
+
+    /** The wait expired before the cell responded, so the lock may be free. */
+    record NoResponse(String detail) implements WaitResult {}
 
     /** Whether the cell rejected a request because the lock is held or in its lock-delay. */
     static boolean isBusy(Throwable failure) {
         return failure instanceof LockHeldException || Problems.isCode(failure, ProblemCode.LOCK_DELAYED);
     }
 
-    /**
-     * The caller holds the lock.
-     *
-     * @hidden
-     */
-    record Granted(HeldLock lock) implements WaitResult {
-        @Override
-        public Future<HeldLock> toLock() {
-            return Future.succeededFuture(lock);
+    /** Returns the result as the public methods of the full client report it. They throw for all results but a grant. */
+    default Future<HeldLock> toLock() {
+        if (this instanceof Granted granted) {
+            return Future.succeededFuture(granted.locks().get(0));
+        } else if (this instanceof Busy busy) {
+            return Future.failedFuture(busy.refusal());
         }
-    }
-
-    /**
-     * The request was still queued behind another request of its session, so the request never reached the cell.
-     *
-     * @hidden
-     */
-    record Queued(String name, String detail) implements WaitResult {
-        @Override
-        public Future<HeldLock> toLock() {
-            return Future.failedFuture(new LockHeldException(detail, List.of(), 0));
-        }
-    }
-
-    /**
-     * The cell responded that the lock is not free.
-     *
-     * @hidden
-     */
-    record Busy(String name, LockServiceException refusal) implements WaitResult {
-        /** Creates the result from the holders and the number of waiters that the cell reported. */
-        public Busy(String name, String detail, List<Reply.Holder> holders, int waiters) {
-            this(name, new LockHeldException(detail, holders, waiters));
-        }
-
-        @Override
-        public Future<HeldLock> toLock() {
-            return Future.failedFuture(refusal);
-        }
-    }
-
-    /**
-     * The wait expired before the cell responded, so the lock may be free.
-     *
-     * @hidden
-     */
-    record NoResponse(String detail) implements WaitResult {
-        @Override
-        public Future<HeldLock> toLock() {
-            return Future.failedFuture(new LockHeldException(detail, List.of(), 0));
-        }
+        String detail = this instanceof Queued queued ? queued.detail() : ((NoResponse) this).detail();
+        return Future.failedFuture(new LockHeldException(detail, List.of(), 0));
     }
 }

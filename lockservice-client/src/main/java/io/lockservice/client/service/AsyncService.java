@@ -70,7 +70,7 @@ record AsyncService(Calls calls, Locks locks, Files files, Services services) im
     public CompletableFuture<Void> startCandidacy(String name, LeaderWork<?> work, LockOption... options) {
         List<LockOption> all = List.of(options);
         CompletableFuture<Void> ended = calls.futureResource(
-                "elect", name, () -> Candidacy.of(locks, name, work, all).begin());
+                "elect", name, () -> new Candidacy(locks, name, work, LockKind.of(all, LockKind.Use.ELECTION)).begin());
         // Programs often drop this future.
         CompletableFuture<Void> unused = ended.whenComplete((done, failure) -> {
             if (failure != null && !ended.isCancelled()) {

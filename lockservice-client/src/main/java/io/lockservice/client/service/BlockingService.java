@@ -96,7 +96,7 @@ final class BlockingService implements LockService {
     @Override
     public <E extends Exception> void elect(String name, LeaderWork<E> work, LockOption... options)
             throws InterruptedException {
-        Candidacy candidacy = Candidacy.of(locks, name, work, List.of(options));
+        Candidacy candidacy = new Candidacy(locks, name, work, LockKind.of(List.of(options), LockKind.Use.ELECTION));
         try {
             calls.awaitResource("elect", name, candidacy::begin);
         } catch (InterruptedException e) {

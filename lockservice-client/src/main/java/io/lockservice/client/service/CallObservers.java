@@ -32,7 +32,7 @@ final class CallObservers {
             all.remove(observer);
             states.close();
             calls.loop.execute(() -> {
-                calls.forget(following);
+                calls.lifecycle.forget(following);
                 following.end();
             });
         };

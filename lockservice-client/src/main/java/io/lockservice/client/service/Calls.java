@@ -15,7 +15,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The boundary between the program's threads and the client's loop: calls cross it one way, results and callbacks the other. */
@@ -54,18 +53,18 @@ final class Calls {
 
     /** Sends a read or a write, and blocks until it has ended. An interrupt cancels it, except for a leader that stops in order. */
     <T> T await(String method, String name, Supplier<Pending<T>> request) throws InterruptedException {
-        return await(request, true, observers.started(method, name));
+        return await(request, Use.REQUEST, observers.started(method, name));
     }
 
     /** The same for what a closing service refuses: a lock, a candidacy, a watch or a registration. Any interrupt cancels it. */
     <T> T awaitResource(String method, String name, Supplier<Pending<T>> call) throws InterruptedException {
-        return await(call, false, observers.started(method, name));
+        return await(call, Use.RESOURCE, observers.started(method, name));
     }
 
-    private <T> T await(Supplier<Pending<T>> call, boolean isRequest, Consumer<@Nullable Throwable> atEnd)
+    private <T> T await(Supplier<Pending<T>> call, Use use, Consumer<@Nullable Throwable> atEnd)
             throws InterruptedException {
         try {
-            T result = await(call, isRequest);
+            T result = await(call, use);
             atEnd.accept(null);
             return result;
         } catch (Throwable failure) {
@@ -74,24 +73,25 @@ final class Calls {
         }
     }
 
-    private <T> T await(Supplier<Pending<T>> call, boolean isRequest) throws InterruptedException {
+    private <T> T await(Supplier<Pending<T>> call, Use use) throws InterruptedException {
         if (Context.isOnEventLoopThread()) {
             throw new IllegalStateException("this call blocks, so an event loop must not make it: use async()");
         }
         boolean wasInterrupted = Thread.interrupted();
-        if (wasInterrupted && !(isRequest && LeaderThread.ignoresInterrupt())) {
+        if (wasInterrupted && !(use == Use.REQUEST && LeaderThread.ignoresInterrupt())) {
             throw new InterruptedException();
         }
-        // No code of the program waits on this future, so the loop may complete it.
-        CompletableFuture<T> result = new Call<T>(isRequest, Runnable::run, failure -> failure).start(call);
+        CompletableFuture<T> result = new Call<T>(use, true).start(call);
         try {
             while (true) {
                 try {
                     return result.get();
                 } catch (InterruptedException e) {
-                    wasInterrupted = isRequest && LeaderThread.ignoresInterrupt();
+                    wasInterrupted = use == Use.REQUEST && LeaderThread.ignoresInterrupt();
                     if (!wasInterrupted) {
-                        abandon(result);
+                        if (!result.cancel(false) && !result.isCompletedExceptionally()) {
+                            discard(result.join());
+                        }
                         throw e;
                     }
                 }
@@ -105,30 +105,19 @@ final class Calls {
         }
     }
 
-    private void abandon(CompletableFuture<?> result) {
-        if (!result.cancel(false) && !result.isCompletedExceptionally()) {
-            discard(result.join());
-        }
-    }
-
     /** Sends a read or a write. The program cancels it by ending the future. */
     <T> CompletableFuture<T> future(String method, String name, Supplier<Pending<T>> request) {
-        return future(request, true, observers.started(method, name));
+        return future(request, Use.REQUEST, observers.started(method, name));
     }
 
     /** The same for what a closing service refuses. */
     <T> CompletableFuture<T> futureResource(String method, String name, Supplier<Pending<T>> call) {
-        return future(call, false, observers.started(method, name));
+        return future(call, Use.RESOURCE, observers.started(method, name));
     }
 
-    /** The same for a wait that sends nothing, so observers do not count it. */
-    <T> CompletableFuture<T> unobservedFuture(Supplier<Pending<T>> wait) {
-        return future(wait, false, failure -> {});
-    }
-
-    private <T> CompletableFuture<T> future(
-            Supplier<Pending<T>> call, boolean isRequest, Consumer<@Nullable Throwable> atEnd) {
-        CompletableFuture<T> result = new Call<T>(isRequest, this::offLoop, Failures::translated).start(call);
+    /** {@code atEnd} gets the failure, or null. */
+    <T> CompletableFuture<T> future(Supplier<Pending<T>> call, Use use, Consumer<@Nullable Throwable> atEnd) {
+        CompletableFuture<T> result = new Call<T>(use, false).start(call);
         CompletableFuture<T> unused = result.whenComplete((value, failure) -> atEnd.accept(failure));
         return result;
     }
@@ -141,7 +130,7 @@ final class Calls {
         });
     }
 
-    /** Ends {@code resource} with the service, unless {@link #forget} comes first. On the loop. */
+    /** Ends {@code resource} with the service, unless {@link Lifecycle#forget} comes first. On the loop. */
     void keep(Resource resource) {
         lifecycle.keep(resource, Use.RESOURCE, null);
     }
@@ -149,16 +138,6 @@ final class Calls {
     /** The same for a wait or a watch, which a block may still need during a shutdown. */
     void keepForCaller(Resource resource) {
         lifecycle.keep(resource, Use.RESOURCE, beginner);
-    }
-
-    void forget(Resource resource) {
-        lifecycle.forget(resource);
-    }
-
-    void checkTakesCandidates() {
-        if (!lifecycle.phase().allows(Use.ELECTION)) {
-            throw Failures.closed();
-        }
     }
 
     boolean isClosing() {
@@ -176,18 +155,14 @@ final class Calls {
         private final CompletableFuture<T> result = new CompletableFuture<>();
         private final Thread caller = Thread.currentThread();
         private final Use use;
-        private final Executor completer;
-        private final UnaryOperator<Throwable> translation;
+        private final boolean isAwaited;
 
-        /** Null before the start and after the end. */
-        private volatile @Nullable Pending<T> running;
-
+        private Runnable cancel = () -> {};
         private volatile boolean hasEnded;
 
-        Call(boolean isRequest, Executor completer, UnaryOperator<Throwable> translation) {
-            this.use = isRequest ? Use.REQUEST : Use.RESOURCE;
-            this.completer = completer;
-            this.translation = translation;
+        Call(Use use, boolean isAwaited) {
+            this.use = use;
+            this.isAwaited = isAwaited;
         }
 
         CompletableFuture<T> start(Supplier<Pending<T>> call) {
@@ -199,7 +174,7 @@ final class Calls {
             });
             loop.execute(() -> {
                 Pending<T> begun = begin(call);
-                running = begun;
+                cancel = begun::cancel;
                 if (use == Use.REQUEST) {
                     lifecycle.keep(this, use, null);
                 }
@@ -221,16 +196,18 @@ final class Calls {
 
         private void complete(T value, @Nullable Throwable failure) {
             hasEnded = true;
-            running = null;
+            cancel = () -> {};
             lifecycle.forget(this);
             if (value instanceof ClientHold hold && isClosing()) {
-                hold.stop(StopReason.SHUTDOWN, null);
+                hold.stop(null);
             }
             boolean isEndedByClose = !lifecycle.phase().allows(use) && failure instanceof CancellationException;
+            // The program adds no stages to an awaited future, and its waiting thread translates the failure.
+            Executor completer = isAwaited ? Runnable::run : Calls.this::offLoop;
             completer.execute(() -> {
                 if (failure != null) {
-                    result.completeExceptionally(
-                            translation.apply(isEndedByClose ? Failures.closedDuring(failure) : failure));
+                    Throwable cause = isEndedByClose ? Failures.closedDuring(failure) : failure;
+                    result.completeExceptionally(isAwaited ? cause : Failures.translated(cause));
                 } else if (!result.complete(value)) {
                     discard(value);
                 }
@@ -239,10 +216,7 @@ final class Calls {
 
         @Override
         public Future<Void> end() {
-            Pending<T> now = running;
-            if (now != null) {
-                now.cancel();
-            }
+            cancel.run();
             return Future.succeededFuture();
         }
     }

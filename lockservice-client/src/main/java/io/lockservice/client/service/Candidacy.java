@@ -2,7 +2,6 @@ package io.lockservice.client.service;
 
 import io.lockservice.LeaderWork;
 import io.lockservice.LockLostException;
-import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.UnavailableException;
 import io.lockservice.UnknownOutcomeException;
@@ -13,6 +12,7 @@ import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,20 +42,16 @@ final class Candidacy implements Resource, Campaign.Work {
                 LOG);
     }
 
-    static Candidacy of(Locks locks, String name, LeaderWork<?> work, List<LockOption> given) {
-        return new Candidacy(locks, name, work, LockKind.of(given, LockKind.Use.ELECTION));
-    }
-
     Pending<Void> begin() {
         if (kind.endsAt() == Campaign.EndsAt.NO_ERROR) {
             // Nobody awaits its result, so it belongs to shards or to a framework, which end it in their own way.
             calls.keep(this);
         } else {
-            calls.checkTakesCandidates();
+            calls.lifecycle.checkTakesCandidates();
             calls.lifecycle.keep(this, ClientPhase.Use.ELECTION, null);
         }
         campaign.begin().onComplete((ended, failure) -> {
-            calls.forget(this);
+            calls.lifecycle.forget(this);
             done.complete(
                     null, failure != null && failure.equals(thrownByWork) ? new Failures.OfWork(failure) : failure);
         });
@@ -67,17 +63,9 @@ final class Candidacy implements Resource, Campaign.Work {
     public Future<Void> end() {
         // The request is withdrawn in the background. The end of the session removes it too.
         campaign.end();
-        if (leading == null) {
-            return Future.succeededFuture();
-        }
-        ClientHold hold = leading;
-        ServiceParts.BeanOption bean = kind.bean();
-        boolean isShutdown =
-                (bean != null && bean.isClosing().getAsBoolean()) || calls.lifecycle.phase() != ClientPhase.OPEN;
-        hold.stop(isShutdown ? StopReason.SHUTDOWN : StopReason.CANDIDACY_ENDED, null);
-        // A callback that has called System.exit never returns, so the shutdown hook releases its lock.
-        return hold.unused()
-                .compose(over -> hold.isExiting() ? hold.end() : done.future().otherwiseEmpty());
+        return leading == null
+                ? Future.succeededFuture()
+                : leading.resign(done.future().otherwiseEmpty());
     }
 
     @Override
@@ -90,14 +78,9 @@ final class Candidacy implements Resource, Campaign.Work {
     @Override
     public Future<Boolean> lead(Campaign.Term term) {
         LeaderThread thread = new LeaderThread(term, calls.loop);
-        ClientHold hold = new ClientHold(calls, name, term.lock(), null, kind, thread);
+        ClientHold hold = ClientHold.watch(calls, name, List.of(term.lock()), kind, thread);
         leading = hold;
-        hold.watch();
-        calls.offLoop(() -> thread.run(hold, () -> {
-            if (hold.isActive()) {
-                work.lead(hold);
-            }
-        }));
+        calls.offLoop(() -> thread.run(hold, work));
         // The work can learn of a loss before the client does, and end for that reason.
         return thread.ended()
                 .transform(result -> hold.verify().transform(checked -> handOver(term, hold, result.cause())));
@@ -117,21 +100,17 @@ final class Candidacy implements Resource, Campaign.Work {
     /** Reports the ends of which neither the campaign nor its caller tells. */
     private void warn(ClientHold hold, boolean wasTold, @Nullable Throwable thrown) {
         if (wasTold && thrown instanceof InterruptedException) {
-            String advice =
-                    " after a request to stop. Wait with hold.waitLost instead of sleeping, and check the hold within the grace period,"
-                            + " or raise the stopTimeout";
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "an interrupt has cut the work for " + name + " short"
-                            + (hold.phase().ownsLock() ? advice : ", because the lock was lost"));
+            String why = hold.phase().ownsLock()
+                    ? " after a request to stop. Pause with hold.waitLost, take shorter steps, or raise the stopTimeout"
+                    : ", because the lock was lost";
+            LOG.log(Level.WARNING, "an interrupt has cut the work for " + name + " short" + why);
         } else if (wasTold && thrown != null) {
-            LOG.log(System.Logger.Level.WARNING, "the former leader of " + name + " has failed", thrown);
+            LOG.log(Level.WARNING, "the former leader of " + name + " has failed", thrown);
         } else if (!wasTold && thrown == null && kind.endsAt() != Campaign.EndsAt.ANY_ERROR) {
+            String advice = "To go on leading, end the work with hold.waitLost()";
             LOG.log(
-                    System.Logger.Level.WARNING,
-                    "the work for " + name
-                            + " has returned, so this program is no longer a candidate. To go on leading, end the work with"
-                            + " hold.waitLost()");
+                    Level.WARNING,
+                    "the work for " + name + " has returned, so this program is no longer a candidate. " + advice);
         }
     }
 }

@@ -107,7 +107,7 @@ final class Changes<T> implements Subscription, Resource {
     @Override
     public Future<Void> end() {
         isClosed = true;
-        calls.forget(this);
+        calls.lifecycle.forget(this);
         start.closed();
         return stopSource.get();
     }

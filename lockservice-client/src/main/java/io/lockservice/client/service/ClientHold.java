@@ -6,13 +6,11 @@ import io.lockservice.LockLostException;
 import io.lockservice.LockService;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Sequencer;
-import io.lockservice.client.Loop;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.internal.Closing;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.HeldLock;
-import io.lockservice.client.lock.HeldLocks;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Checked;
 import io.lockservice.client.time.Lease;
@@ -34,7 +32,6 @@ final class ClientHold implements Hold, Resource {
     private final Calls calls;
     private final String name;
     private final HeldLock lock;
-    private final @Nullable HeldLocks several;
     private final List<HeldLock> all;
     private final Session session;
     private final long marginNanos;
@@ -43,11 +40,9 @@ final class ClientHold implements Hold, Resource {
     private final HoldMachine machine;
 
     // Confined to the loop.
-    private Loop.@Nullable Timer timer;
     private final Promise<Void> closed = Promise.promise();
     private @Nullable Thread taker;
     private final Promise<Void> gone = Promise.promise();
-    private @Nullable StopReason stopReason;
 
     /** Completes when no code of the application runs under this hold anymore. */
     private Future<Void> unused = gone.future();
@@ -55,28 +50,28 @@ final class ClientHold implements Hold, Resource {
     /** After a stop request: completes with {@link #unused}, or when the stop timeout expires. */
     private @Nullable Future<Void> stopped;
 
-    /** {@code leader} is null for a lock outside an election. If there are {@code several} locks, {@code lock} is the last one. */
-    ClientHold(
-            Calls calls,
-            String name,
-            HeldLock lock,
-            @Nullable HeldLocks several,
-            LockKind kind,
-            @Nullable LeaderThread leader) {
+    private ClientHold(Calls calls, String name, List<HeldLock> all, LockKind kind, @Nullable LeaderThread leader) {
         this.leader = leader;
         this.calls = calls;
         this.name = name;
-        this.lock = lock;
-        this.several = several;
-        this.all = several == null ? List.of(lock) : several.all();
+        this.all = all;
+        this.lock = all.get(all.size() - 1);
         this.session = lock.session();
         this.marginNanos = TimeUnit.MILLISECONDS.toNanos(Lease.stopMarginMs(session.leaseMs()));
         this.kind = kind;
-        this.machine = new HoldMachine(calls, leader);
+        this.machine = new HoldMachine(
+                calls, leader, kind.graceMs(calls.client.retries().operationTimeoutMs()));
     }
 
-    /** Begins to look for a loss, on the loop. */
-    void watch() {
+    /** Creates a hold, on the loop. The last lock stands for all, because its token is the newest. Only an election has a {@code leader}. */
+    static ClientHold watch(
+            Calls calls, String name, List<HeldLock> all, LockKind kind, @Nullable LeaderThread leader) {
+        ClientHold hold = new ClientHold(calls, name, all, kind, leader);
+        hold.watch();
+        return hold;
+    }
+
+    private void watch() {
         // Timers are late after the machine was suspended, but the session notices that.
         SessionListener jeopardy = new SessionListener() {
             @Override
@@ -89,16 +84,11 @@ final class ClientHold implements Hold, Resource {
         calls.lifecycle.track(this, Future.join(gone.future(), leader == null ? gone.future() : leader.ended()));
         watchLease();
         all.forEach(each -> each.onLost(reason -> lose(reason.detail())));
-        Future.join(all.stream()
-                        .map(each -> Future.future(end -> each.atEnd(end::complete)))
-                        .toList())
-                .onComplete(ended -> {
-                    session.removeListener(jeopardy);
-                    gone.tryComplete();
-                    if (timer != null) {
-                        timer.cancel();
-                    }
-                });
+        List<Future<Void>> ends = all.stream()
+                .map(each -> Future.<Void>future(end -> each.atEnd(end::complete)))
+                .toList();
+        Future.join(ends).onComplete(ended -> gone.tryComplete());
+        gone.future().onComplete(ended -> session.removeListener(jeopardy));
     }
 
     /** The thread that has waited for this lock, and probably works under it. On the loop. */
@@ -110,10 +100,10 @@ final class ClientHold implements Hold, Resource {
      * Asks the callback or the block to stop. Completes when that code has returned, or when the stop timeout of the first request has
      * expired. {@code closer} is the thread that waits for a shutdown. On the loop.
      */
-    Future<Void> stop(StopReason reason, @Nullable Thread closer) {
+    Future<Void> stop(@Nullable Thread closer) {
         long timeoutMs = calls.client.retries().operationTimeoutMs();
         safeNanos();
-        machine.stop(reason.text, kind.graceMs(timeoutMs));
+        machine.stop(isShuttingDown() ? "the application is shutting down" : "the candidacy has ended");
         if (stopped == null) {
             Closing closing = calls.client.closing();
             Thread thread = taker;
@@ -125,15 +115,16 @@ final class ClientHold implements Hold, Resource {
             } else if (thread != null) {
                 unused = closing.orExit(unused, () -> Closing.waitsForClose(thread, closer), stopMs);
             }
+            session.keepLocksUntil(Future.any(unused, gone.future()));
             stopped = closing.allowWork(stopMs, unused).andThen(waited -> loseIfRunning(stopMs));
         }
-        if (reason == StopReason.SHUTDOWN
-                && stopReason != reason
-                && !gone.future().isComplete()) {
-            session.keepLocksUntil(unused);
-        }
-        stopReason = stopReason == StopReason.SHUTDOWN ? stopReason : reason;
         return stopped;
+    }
+
+    private boolean isShuttingDown() {
+        ServiceParts.BeanOption bean = kind.bean();
+        return calls.lifecycle.phase() != ClientPhase.OPEN
+                || (bean != null && bean.isClosing().getAsBoolean());
     }
 
     private void loseIfRunning(long stopMs) {
@@ -150,25 +141,18 @@ final class ClientHold implements Hold, Resource {
     public void stepDown() {
         if (leader == null) {
             Hold.super.stepDown();
-            return;
+        } else if (isActive()) {
+            leader.term.stepsDown();
+            machine.stop("the leader has stepped down");
+            machine.check();
+            calls.loop.execute(() -> stop(null));
         }
-        if (!isActive()) {
-            return;
-        }
-        leader.term.stepsDown();
-        machine.stop(
-                StopReason.STEP_DOWN.text, kind.graceMs(calls.client.retries().operationTimeoutMs()));
-        machine.check();
-        calls.loop.execute(() -> stop(StopReason.STEP_DOWN, null));
     }
 
-    /** After {@link #stop}: completes when the callback has returned or has called {@link System#exit}. On the loop. */
-    Future<Void> unused() {
-        return unused;
-    }
-
-    boolean isExiting() {
-        return leader != null && leader.isExiting();
+    /** Stops the callback. Completes with {@code handedOver}, or after a release if the callback calls {@link System#exit}. On the loop. */
+    Future<Void> resign(Future<Void> handedOver) {
+        stop(null);
+        return unused.compose(over -> leader != null && leader.isExiting() ? end() : handedOver);
     }
 
     /** Whether code of the application may still run under this hold. On the loop. */
@@ -183,17 +167,14 @@ final class ClientHold implements Hold, Resource {
 
     /** Releases the lock in the cell. A later {@link #close} still reports the loss. */
     Future<Void> release() {
-        return several == null ? lock.release() : several.release();
+        return all.size() == 1
+                ? lock.release()
+                : Future.join(all.stream().map(HeldLock::release).toList()).mapEmpty();
     }
 
-    /** Completes on the loop when the lock is released or lost in the cell. */
-    Future<Void> gone() {
-        return gone.future();
-    }
-
-    /** Completes on the loop when the program has closed this hold, if it is reentrant. */
-    Future<Void> closed() {
-        return closed.future();
+    /** Completes on the loop when the lock is released or lost in the cell. A reentrant hold lasts until the program closes it. */
+    Future<Void> over() {
+        return kind.isReentrant() ? closed.future() : gone.future();
     }
 
     /** Whether this hold is open, and at least as strong as a lock in that mode. */
@@ -203,8 +184,10 @@ final class ClientHold implements Hold, Resource {
 
     private void watchLease() {
         long nanos = safeNanos();
-        if (machine.phase().ownsLock()) {
-            timer = calls.loop.after(TimeUnit.NANOSECONDS.toMillis(nanos), this::watchLease);
+        if (machine.phase().ownsLock() && !gone.future().isComplete()) {
+            calls.loop
+                    .within(TimeUnit.NANOSECONDS.toMillis(nanos), gone.future())
+                    .onSuccess(waited -> watchLease());
         }
     }
 
@@ -264,7 +247,7 @@ final class ClientHold implements Hold, Resource {
     /** How long the lock is safe without a renewal. If it is no longer, this reports the loss. */
     private long safeNanos() {
         long nanos = session.remainingNanos() - marginNanos;
-        if (several == null ? lock.isOver() : all.stream().anyMatch(HeldLock::isOver)) {
+        if (all.size() == 1 ? lock.isOver() : all.stream().anyMatch(HeldLock::isOver)) {
             lose("its session has ended, or an operator has released it");
         } else if (nanos <= 0) {
             lose("the client could not renew its lease in time");
@@ -307,7 +290,7 @@ final class ClientHold implements Hold, Resource {
     private void lose(String why) {
         if (machine.lose(why)) {
             calls.loop.after(session.remainingMs() + kind.options().lockDelayMs(), () -> {
-                if (stopReason != StopReason.SHUTDOWN && calls.lifecycle.phase() == ClientPhase.OPEN) {
+                if (!isShuttingDown()) {
                     release();
                 }
             });
@@ -320,10 +303,11 @@ final class ClientHold implements Hold, Resource {
         return machine.wasStoppedOrLost();
     }
 
-    /** Whether the lock is lost, or the program has seen a stop. */
-    boolean hasFailed() {
+    /** See {@link HoldMachine#failure}. */
+    @Nullable
+    String failure() {
         safeNanos();
-        return machine.failure() != null;
+        return machine.failure();
     }
 
     /** Asks the cell, but does not wait out an outage. If the cell has released the lock, the lock is lost afterwards. */
@@ -331,29 +315,26 @@ final class ClientHold implements Hold, Resource {
         if (!isActive()) {
             return Future.succeededFuture();
         }
-        return calls.loop.within(
-                calls.client.retries().patienceMs(), lock.check().onSuccess(valid -> {
-                    if (!valid) {
-                        lose("the cell has refused its sequencer");
-                    }
-                }));
+        Future<Boolean> checked = lock.check().onSuccess(valid -> {
+            if (!valid) {
+                lose("the cell has refused its sequencer");
+            }
+        });
+        return calls.loop.within(calls.client.retries().patienceMs(), checked);
     }
 
     @Override
     public void close() {
-        safeNanos();
-        if (!markClosed()) {
-            return;
+        String failure = failure();
+        if (machine.close()) {
+            end();
+            // After a loss the cell is probably away, so a wait would only delay the news.
+            throwIf(failure);
+            calls.client.closing().release(name, this::release);
         }
-        release();
-        // After a loss the cell is probably away, so a wait would only delay the news.
-        throwIfFailed();
-        calls.client.closing().release(name, this::release);
     }
 
-    void throwIfFailed() {
-        safeNanos();
-        String failure = machine.failure();
+    void throwIf(@Nullable String failure) {
         if (failure != null) {
             throw new LockLostException("lock-lost", name + " " + failure, null);
         }
@@ -361,17 +342,11 @@ final class ClientHold implements Hold, Resource {
 
     @Override
     public Future<Void> end() {
-        markClosed();
-        return release();
-    }
-
-    /** Returns false if the hold was closed before. */
-    private boolean markClosed() {
-        boolean wasOpen = machine.close();
+        machine.close();
         if (kind.isReentrant()) {
             calls.loop.execute(closed::tryComplete);
         }
-        return wasOpen;
+        return release();
     }
 
     @Override

@@ -106,7 +106,7 @@ final class ClientRegistration implements io.lockservice.Registration, Resource 
 
     @Override
     public Future<Void> end() {
-        calls.forget(this);
+        calls.lifecycle.forget(this);
         start.closed();
         return registry.shutdown();
     }

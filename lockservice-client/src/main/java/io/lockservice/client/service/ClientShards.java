@@ -37,7 +37,7 @@ final class ClientShards implements Shards, Resource {
             Locks locks, SessionOptions session, String directory, int count, Work work, List<LockOption> options) {
         this.locks = locks;
         this.calls = locks.calls();
-        calls.checkTakesCandidates();
+        calls.lifecycle.checkTakesCandidates();
         this.count = count;
         this.work = work;
         this.kind = LockKind.of(options, LockKind.Use.SHARDS);
@@ -120,7 +120,7 @@ final class ClientShards implements Shards, Resource {
 
     @Override
     public Future<Void> end() {
-        calls.forget(this);
+        calls.lifecycle.forget(this);
         return member.shutdown();
     }
 }

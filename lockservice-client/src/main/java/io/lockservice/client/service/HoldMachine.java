@@ -2,6 +2,7 @@ package io.lockservice.client.service;
 
 import io.lockservice.HoldState;
 import io.lockservice.client.service.HoldPhase.Event;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class HoldMachine {
     private final Calls calls;
     private final @Nullable LeaderThread leader;
+    private final long graceMs;
     private final CountDownLatch notHeld = new CountDownLatch(1);
     private final List<Runnable> listeners = new ArrayList<>();
     private volatile HoldPhase phase = HoldPhase.UNCHECKED;
@@ -19,11 +21,9 @@ final class HoldMachine {
     /** The reason for the stop or the loss. */
     private volatile @Nullable String reason;
 
-    /** Why closing the hold throws. */
-    private volatile @Nullable String failure;
-
     /** {@code leader} is null for a lock outside an election. */
-    HoldMachine(Calls calls, @Nullable LeaderThread leader) {
+    HoldMachine(Calls calls, @Nullable LeaderThread leader, long graceMs) {
+        this.graceMs = graceMs;
         this.calls = calls;
         this.leader = leader;
     }
@@ -38,38 +38,35 @@ final class HoldMachine {
     }
 
     /** Why the block failed, or null. A block that has seen a stop may have returned before finishing its work. */
-    @Nullable
-    String failure() {
-        return failure;
+    synchronized @Nullable String failure() {
+        if (phase == HoldPhase.STOP_SEEN) {
+            return "was not lost, but this code saw a request to stop and may be incomplete: " + reason;
+        }
+        return phase.state == HoldState.LOST ? "was lost while this program used it: " + reason : null;
     }
 
     /** The application checks its hold. */
     synchronized HoldState check() {
         boolean isHolder = leader == null || leader.is(Thread.currentThread());
         if (move(isHolder ? Event.CHECK_BY_HOLDER : Event.CHECK) && phase == HoldPhase.STOP_SEEN) {
-            failure = "was not lost, but this code saw a request to stop and may be incomplete: " + reason;
             clearInterrupt();
         }
         return phase.state;
     }
 
-    synchronized void stop(String why, long graceMs) {
-        HoldPhase before = phase;
+    synchronized void stop(String why) {
+        boolean hasGrace = phase == HoldPhase.CHECKED;
         if (move(Event.STOP)) {
             if (leader != null) {
                 leader.term.ends(why);
-                if (before == HoldPhase.UNCHECKED) {
-                    leader.interrupt();
-                } else {
-                    calls.loop.execute(
-                            () -> calls.loop.within(graceMs, leader.ended()).onSuccess(waited -> graceExpired()));
-                }
+                Future<Void> grace = hasGrace ? calls.loop.within(graceMs, leader.ended()) : Future.succeededFuture();
+                grace.onSuccess(expired -> interruptUnlessSeen());
             }
             notifyApplication(why);
         }
     }
 
-    private synchronized void graceExpired() {
+    private synchronized void interruptUnlessSeen() {
         if (leader != null && phase == HoldPhase.STOP_REQUESTED) {
             leader.interrupt();
         }
@@ -77,17 +74,14 @@ final class HoldMachine {
 
     /** Returns false if the hold was lost or closed before. */
     synchronized boolean lose(String why) {
-        if (!phase.ownsLock()) {
+        if (!move(Event.LOSS)) {
             return false;
         }
-        String cause = reason == null ? why : reason + ", and then " + why;
-        failure = "was lost while this program used it: " + cause;
-        move(Event.LOSS);
         if (leader != null) {
             leader.interrupt();
             leader.term.lost(why);
         }
-        notifyApplication(cause);
+        notifyApplication(reason == null ? why : reason + ", and then " + why);
         return true;
     }
 

@@ -36,7 +36,7 @@ final class HoldsOfThreads {
         Key key = new Key(thread, locks.calls().fullName(name), kind.permits() > 0);
         ClientHold outer = taken.get(key);
         if (kind.isReentrant() && outer != null && outer.covers(kind.options().mode())) {
-            outer.throwIfFailed();
+            outer.throwIf(outer.failure());
             return Pending.of(new NestedHold(outer));
         }
         // A thread may take several permits of a semaphore.
@@ -92,8 +92,7 @@ final class HoldsOfThreads {
                     hold.takenBy(thread);
                     // A nested call must learn of a loss. With a new grant it would go on in a block that is no longer
                     // safe.
-                    (kind.isReentrant() ? hold.closed() : hold.gone())
-                            .onComplete(over -> keys.forEach(key -> taken.remove(key, hold)));
+                    hold.over().onComplete(over -> keys.forEach(key -> taken.remove(key, hold)));
                     return hold;
                 });
         return new Pending<>(held, request::cancel);
@@ -103,7 +102,7 @@ final class HoldsOfThreads {
     private @Nullable String selfWait(List<Key> keys) {
         for (Key key : keys) {
             ClientHold earlier = taken.get(key);
-            if (earlier != null && !earlier.hasFailed() && earlier.isOpenIn(key.thread())) {
+            if (earlier != null && earlier.failure() == null && earlier.isOpenIn(key.thread())) {
                 return "this thread holds " + key.fullName()
                         + " already, and would wait for itself. Release it first. A single lock can be"
                         + " LockOption.reentrant(), in the same mode. Coroutines and other tasks that share threads need async()";

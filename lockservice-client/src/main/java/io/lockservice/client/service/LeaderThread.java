@@ -1,12 +1,13 @@
 package io.lockservice.client.service;
 
+import io.lockservice.LeaderWork;
 import io.lockservice.client.Loop;
 import io.lockservice.client.election.Campaign;
 import io.lockservice.client.observe.UserCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The thread that runs a leader's callback. Thread-safe. */
@@ -14,7 +15,7 @@ final class LeaderThread {
     /** How long calls ignore the interrupt of a stop that the callback has not seen. A loop of calls has no other way to stop. */
     private static final long IGNORED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final ThreadLocal<Running> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<BooleanSupplier> CURRENT = new ThreadLocal<>();
 
     final Campaign.Term term;
     private final Loop loop;
@@ -24,8 +25,6 @@ final class LeaderThread {
     /** Confined to the callback's thread. */
     private @Nullable Long firstIgnoredNanos;
 
-    private record Running(LeaderThread leader, ClientHold hold) {}
-
     LeaderThread(Campaign.Term term, Loop loop) {
         this.term = term;
         this.loop = loop;
@@ -33,9 +32,8 @@ final class LeaderThread {
 
     /** Whether a read or a write of the calling thread continues despite an interrupt. A stop must not cancel a leader's last writes. */
     static boolean ignoresInterrupt() {
-        Running current = CURRENT.get();
-        return current != null
-                && current.leader().ignoresInterruptIn(current.hold().phase());
+        BooleanSupplier current = CURRENT.get();
+        return current != null && current.getAsBoolean();
     }
 
     private boolean ignoresInterruptIn(HoldPhase phase) {
@@ -49,20 +47,18 @@ final class LeaderThread {
     }
 
     /** Runs the callback on the calling thread. */
-    void run(ClientHold hold, UserCode.Code callback) {
+    void run(ClientHold hold, LeaderWork<?> callback) {
         belongsTo(Thread.currentThread());
-        CURRENT.set(new Running(this, hold));
-        AtomicReference<@Nullable Throwable> thrown = new AtomicReference<>();
-        UserCode.run("the leader's work", () -> {
-            try {
-                callback.run();
-            } catch (Throwable failure) {
-                thrown.set(failure);
+        CURRENT.set(() -> ignoresInterruptIn(hold.phase()));
+        Future<Void> result = UserCode.future(() -> {
+            if (hold.isActive()) {
+                callback.lead(hold);
             }
+            return Future.succeededFuture();
         });
         CURRENT.remove();
         belongsTo(null);
-        loop.execute(() -> ended.complete(null, thrown.get()));
+        loop.execute(() -> ended.handle(result));
     }
 
     private synchronized void belongsTo(@Nullable Thread worker) {

@@ -7,6 +7,7 @@ import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.service.ClientPhase.Use;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,8 +31,8 @@ final class Lifecycle {
     private final Map<Resource, Owner> resources = new LinkedHashMap<>();
     private volatile ClientPhase phase = ClientPhase.OPEN;
 
-    /** Completes when all resources that the transitions have ended so far are gone. */
-    private Future<Void> ended = Future.succeededFuture();
+    /** The ends of the resources that the transitions have ended so far. */
+    private final List<Future<Void>> ended = new ArrayList<>();
 
     /** {@code thread} started the resource; null if the resource does not belong to a block. */
     private record Owner(Use use, @Nullable Thread thread) {}
@@ -56,7 +57,13 @@ final class Lifecycle {
         return use == Use.RESOURCE
                 && phase.allows(Use.RESOURCE_OF_HOLDER)
                 && own.stream().anyMatch(ClientHold::isInUse)
-                && own.stream().noneMatch(ClientHold::hasFailed);
+                && own.stream().allMatch(each -> each.failure() == null);
+    }
+
+    void checkTakesCandidates() {
+        if (!phase.allows(Use.ELECTION)) {
+            throw Failures.closed();
+        }
     }
 
     /** Ends {@code resource} in the first later state that does not allow its use, unless {@link #forget} comes first. */
@@ -81,25 +88,25 @@ final class Lifecycle {
     /** Ends the candidacies and shards. Completes when their callbacks have returned and their locks are released. */
     Future<Void> resign() {
         enter(ClientPhase.RESIGNING);
-        return ended;
+        return Future.join(List.copyOf(ended)).mapEmpty();
     }
 
     /** Closes the service. {@code closer} is the thread that waits for the close. Call this method once. */
     Future<Void> close(SessionKeeper sessions, @Nullable Thread closer) {
         long timeoutMs = client.retries().operationTimeoutMs();
+        phase = ClientPhase.STOPPING;
         Future<Void> stopped = stopHolds(closer);
-        enter(ClientPhase.STOPPING);
+        enter(phase);
         // Locks that the client grants during the shutdown do not extend the timeout.
         Future<Void> allStopped = stopHoldsUntilIdle(closer);
         loop.within(timeoutMs - Math.min(FINISHING_MS, timeoutMs / 2), allStopped)
                 .onSuccess(waited -> enter(ClientPhase.FINISHING));
         return Future.join(stopped, loop.within(timeoutMs, allStopped)).compose(waited -> {
             enter(ClientPhase.CLOSED);
-            Future<Void> released = releaseUnused();
-            boolean isAbandoned = holds.stream().anyMatch(ClientHold::isInUse);
-            long waitMs = isAbandoned ? 0 : timeoutMs;
-            return Future.join(loop.within(waitMs, ended), sessions.closeWhen(released))
-                    .mapEmpty();
+            // The end of a candidacy never completes if its callback hangs.
+            Future<Void> others = loop.within(
+                    holds.stream().anyMatch(ClientHold::isInUse) ? 0 : timeoutMs, Future.join(List.copyOf(ended)));
+            return Future.join(others, sessions.closeWhen(releaseUnused())).mapEmpty();
         });
     }
 
@@ -109,16 +116,13 @@ final class Lifecycle {
                 .filter(each -> !allows(each.getValue().use(), each.getValue().thread()))
                 .map(Map.Entry::getKey)
                 .toList();
-        ended = Future.join(
-                        ended, Future.join(ending.stream().map(Resource::end).toList()))
-                .mapEmpty();
+        ending.forEach(each -> ended.add(each.end()));
     }
 
     private Future<Void> stopHolds(@Nullable Thread closer) {
-        return Future.join(List.copyOf(holds).stream()
-                        .map(hold -> hold.stop(StopReason.SHUTDOWN, closer))
-                        .toList())
-                .mapEmpty();
+        List<Future<Void>> all =
+                List.copyOf(holds).stream().map(hold -> hold.stop(closer)).toList();
+        return Future.join(all).mapEmpty();
     }
 
     private Future<Void> stopHoldsUntilIdle(@Nullable Thread closer) {

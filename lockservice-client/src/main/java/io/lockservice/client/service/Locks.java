@@ -6,15 +6,14 @@ import io.lockservice.client.Pending;
 import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.internal.session.SessionKeeper;
-import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockWait;
 import io.lockservice.client.lock.WaitResult;
 import io.lockservice.client.protocol.Checked;
+import io.lockservice.client.time.Lease;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -24,28 +23,22 @@ record Locks(Calls calls, SessionKeeper sessions) {
 
     /** A {@code limit} of null is none. */
     Pending<ClientHold> lock(String name, @Nullable Duration limit, LockKind kind) {
-        return waitFor(
-                List.of(name),
-                kind.wanted(calls.fullName(name)),
-                limit,
-                lock -> new ClientHold(calls, name, lock, null, kind, null));
+        return waitFor(List.of(name), kind.wanted(calls.fullName(name)), limit, kind);
     }
 
     Pending<ClientHold> lockAll(List<String> names, @Nullable Duration limit, LockKind kind) {
-        SeveralLocks all =
-                new SeveralLocks(names.stream().map(calls::fullName).distinct().toList(), kind.options());
-        return waitFor(
-                names,
-                all.wanted(),
-                limit,
-                last -> new ClientHold(calls, String.join(", ", names), last, all.take(), kind, null));
+        if (names.isEmpty()) {
+            throw new IllegalArgumentException("name at least one lock");
+        }
+        List<String> all = names.stream()
+                .map(each -> Checked.nodeName("a lock", calls.fullName(each)))
+                .distinct()
+                .toList();
+        return waitFor(names, LockWait.Wanted.all(all, kind.options(), Lease::stopMarginMs), limit, kind);
     }
 
     private Pending<ClientHold> waitFor(
-            List<String> names,
-            LockWait.Wanted wanted,
-            @Nullable Duration limit,
-            Function<HeldLock, ClientHold> asHold) {
+            List<String> names, LockWait.Wanted wanted, @Nullable Duration limit, LockKind kind) {
         LockWait wait = new LockWait(sessions, wanted, limit, LOG);
         Resource waiting = () -> {
             // The request is withdrawn in the background. The end of the session removes it too.
@@ -54,15 +47,13 @@ record Locks(Calls calls, SessionKeeper sessions) {
         };
         calls.keepForCaller(waiting);
         Future<ClientHold> held = wait.begin()
-                .andThen(ended -> calls.forget(waiting))
-                .compose(result -> result instanceof WaitResult.Busy busy
-                        ? Future.failedFuture(
-                                new Failures.Busy(requestedName(names, busy.name()), busy.refusal(), null))
-                        : result.toLock())
-                .map(lock -> {
-                    ClientHold hold = asHold.apply(lock);
-                    hold.watch();
-                    return hold;
+                .andThen(ended -> calls.lifecycle.forget(waiting))
+                .map(result -> {
+                    if (result instanceof WaitResult.Busy busy) {
+                        throw new Failures.Busy(requestedName(names, busy.name()), busy.refusal(), null);
+                    }
+                    return ClientHold.watch(
+                            calls, String.join(", ", names), ((WaitResult.Granted) result).locks(), kind, null);
                 });
         return new Pending<>(held, waiting::end);
     }

@@ -67,7 +67,7 @@ final class NestedHold implements Hold {
     @Override
     public void close() {
         if (!isClosed.getAndSet(true)) {
-            outer.throwIfFailed();
+            outer.throwIf(outer.failure());
         }
     }
 }

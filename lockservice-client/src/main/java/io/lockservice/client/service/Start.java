@@ -87,17 +87,19 @@ final class Start<T> {
 
     /** See {@link io.lockservice.Subscription#started}. */
     CompletableFuture<Void> started() {
-        return calls.unobservedFuture(() -> {
-            if (refusal != null) {
-                return Pending.failed(refusal);
-            }
-            if (isOver) {
-                return new Pending<>(Future.succeededFuture(), () -> {});
-            }
-            Promise<Void> waiter = Promise.promise();
-            waiters.add(waiter);
-            return new Pending<>(waiter.future(), () -> waiters.remove(waiter));
-        });
+        return calls.future(this::awaitStart, ClientPhase.Use.RESOURCE, failure -> {});
+    }
+
+    private Pending<Void> awaitStart() {
+        if (refusal != null) {
+            return Pending.failed(refusal);
+        }
+        if (isOver) {
+            return new Pending<>(Future.succeededFuture(), () -> {});
+        }
+        Promise<Void> waiter = Promise.promise();
+        waiters.add(waiter);
+        return new Pending<>(waiter.future(), () -> waiters.remove(waiter));
     }
 
     private void goOnInBackground(T result, Throwable why) {
