@@ -19,6 +19,8 @@ type attempt struct {
 	wait, hold time.Duration
 	// timeout is the attempt timeout, which begins when the response is due.
 	timeout time.Duration
+	// The detector prefers a keep-alive (2) as its probe, then a read (1). A write (0) may be waiting for a disk.
+	priority int
 	// Even a replica that is cut off from its cell responds to a stale read.
 	isKeepAlive, isStale bool
 	cancel               context.CancelFunc

@@ -21,6 +21,8 @@ const (
 	// The cell remembers an idempotency key for ten minutes.
 	repeatable        = 9 * time.Minute
 	maxAttemptTimeout = 3 * time.Second
+	// After a busy replica has rejected a write, an attempt with less time would only risk that its outcome is unknown.
+	minWriteTime = time.Second
 	// The response to a long poll is due this long after its wait. An idle fleet then opens few connections in vain.
 	pollGrace = 700 * time.Millisecond
 	// A call that is late or backs off checks this often whether it may be sent again.
@@ -38,6 +40,8 @@ type call struct {
 	started  time.Time
 	// These times count from the start.
 	due, deadline time.Duration
+	// end is the deadline, or that of the context if it is earlier.
+	end time.Duration
 
 	// open has the oldest attempt first.
 	open         []*attempt
@@ -46,7 +50,6 @@ type call struct {
 	retry              *retry
 	hasMadeLastAttempt bool
 
-	departures               chan departure
 	ended                    chan *attempt
 	over                     chan struct{}
 	isWrite, mayBeDone, asks bool
@@ -69,7 +72,7 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 	orDefault(&r.timeout, c.options.Timeout)
 	r.timeout = shorter(r.timeout, repeatable)
 	k := &call{Request: r, cell: c, template: template, started: time.Now(), asks: true}
-	k.askedInRound, k.departures = map[*replica]bool{}, make(chan departure, 1)
+	k.askedInRound = map[*replica]bool{}
 	k.ended, k.over = make(chan *attempt), make(chan struct{})
 	if k.allowed = c.serving; r.isRelease {
 		k.allowed = c.sending
@@ -101,7 +104,9 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 
 func (k *call) plan(ctx context.Context) {
 	k.deadline = shorter(k.timeout+k.Wait, repeatable)
+	k.end = k.deadline
 	if deadline, ok := ctx.Deadline(); ok {
+		k.end = shorter(k.end, deadline.Sub(k.started))
 		k.timeout = longer(time.Millisecond, shorter(k.timeout, time.Until(deadline)))
 	}
 	if k.at != nil {
@@ -128,8 +133,7 @@ func (k *call) isOver(ctx context.Context) bool {
 func (k *call) run(ctx context.Context) (*Response, error) {
 	defer close(k.over)
 	count.Calls.Add(1)
-	k.cell.running.Store(k, nil)
-	defer k.cell.running.Delete(k)
+	left := k.cell.departure.Load()
 	for (k.asks || len(k.open) > 0) && !k.isOver(ctx) {
 		until := k.deadline
 		if k.asks && since(k.started) >= k.due {
@@ -145,11 +149,12 @@ func (k *call) run(ctx context.Context) (*Response, error) {
 			timer.Stop()
 		case <-k.allowed.Done():
 			timer.Stop()
-		case left := <-k.departures:
+		case <-left.done:
 			timer.Stop()
 			if k.asks && k.retry == nil && left.follows(k.open[len(k.open)-1]) {
 				k.send(left.next, false)
 			}
+			left = left.later
 		case a := <-k.ended:
 			timer.Stop()
 			if k.isFinal(a) {
@@ -253,6 +258,11 @@ func (k *call) send(at *replica, isProbe bool) {
 	}
 	a := &attempt{replica: at, started: time.Now(), wait: k.Wait, timeout: k.attemptTimeout(), isProbe: isProbe}
 	a.isKeepAlive, a.isStale = k.isKeepAlive, strings.Contains(k.Path, "consistency=stale")
+	if k.isKeepAlive {
+		a.priority = 2
+	} else if !k.isWrite {
+		a.priority = 1
+	}
 	a.hold = k.Wait + shorter(time.Duration(k.template.ContentLength)*time.Second/bytesASecond, k.timeout/2)
 	if k.isPoll && k.Wait > 0 {
 		a.hold += shorter(pollGrace, a.timeout)
@@ -331,8 +341,10 @@ func (k *call) isFinal(a *attempt) bool {
 		k.stop(a)
 		return false
 	}
-	k.cell.failed(a.replica)
-	k.cell.detector.suspect(a)
+	// A replica that is only busy is alive, so the calls that wait there stay.
+	if k.cell.failed(a.replica); !a.metOverload() {
+		k.cell.detector.suspect(a)
+	}
 	k.failures++
 	k.asks = k.asks && !(k.isPoll && k.Wait > 0)
 	// Credentials that have worked may be renewed in a moment. Others are wrong.
@@ -353,7 +365,8 @@ func (k *call) backOff(failed *attempt, pause time.Duration) {
 	if beyondFirstRound := k.failures - len(k.cell.inOrder()); beyondFirstRound >= 0 {
 		pause = longer(pause, k.cell.own.pause(backoff(beyondFirstRound)))
 	}
-	now, left := since(k.started), k.left()
+	now := since(k.started)
+	left := shorter(k.left(), k.end-now)
 	k.retry = &retry{failed: failed, notBefore: now + pause, lastChance: k.deadline}
 	if k.isKeepAlive {
 		k.retry.notBefore = now + shorter(pause, k.timeout/24)
@@ -362,6 +375,11 @@ func (k *call) backOff(failed *attempt, pause time.Duration) {
 	}
 	if !k.hasMadeLastAttempt {
 		k.retry.lastChance = now + left - shorter(k.cell.detector.late(failed), left/2)
+	}
+	if k.isWrite && !k.mayBeDone && failed.metOverload() {
+		if k.retry.lastChance = shorter(k.retry.lastChance, k.end-minWriteTime); k.retry.lastChance < now {
+			k.retry.notBefore, k.retry.lastChance = k.deadline, k.deadline
+		}
 	}
 	k.due, k.asks = shorter(k.retry.notBefore, k.retry.lastChance), k.asks && k.deadline-now >= 50*time.Millisecond
 }

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -94,8 +93,8 @@ type cell struct {
 	calls, keepAlives turns
 	// current is the replica at which a call begins.
 	current atomic.Pointer[replica]
-	// running has the calls in progress as its keys.
-	running sync.Map
+	// departure is the next one, for which all calls wait.
+	departure atomic.Pointer[departure]
 	// rejections counts the calls for which the cell was too busy since lastCall.
 	rejections  atomic.Int32
 	wasAccepted atomic.Bool
@@ -114,6 +113,7 @@ func newCell(options Options) *cell {
 	c.members = newMembers(c)
 	c.detector = &failureDetector{cell: c, suspects: map[*replica]time.Time{}}
 	c.current.Store(c.members.usable[0])
+	c.departure.Store(&departure{done: make(chan struct{})})
 	c.lastProgress.stamp()
 	return c
 }
@@ -132,6 +132,9 @@ func (c *cell) served(a *attempt) {
 
 // A departure tells the calls that the client has left for another replica or connection.
 type departure struct {
+	// done is closed once the other fields are set.
+	done    chan struct{}
+	later   *departure
 	next    *replica
 	follows func(waiting *attempt) bool
 }
@@ -140,13 +143,10 @@ type departure struct {
 // waiting call is sent there too, with its idempotency key, if follows accepts its attempt.
 func (c *cell) leave(next *replica, follows func(waiting *attempt) bool) {
 	c.current.Store(next)
-	c.running.Range(func(each, _ any) bool {
-		select {
-		case each.(*call).departures <- departure{next, follows}:
-		default:
-		}
-		return true
-	})
+	later := &departure{done: make(chan struct{})}
+	d := c.departure.Swap(later)
+	d.later, d.next, d.follows = later, next, follows
+	close(d.done)
 }
 
 func (c *cell) inOrder() []*replica {

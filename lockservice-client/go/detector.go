@@ -12,7 +12,7 @@ const (
 	// For each address of the client. The fewer addresses it has, the more likely several replicas are behind one.
 	minReconnect = 500 * time.Millisecond
 	maxReconnect = 10 * time.Second
-	// A search for a keep-alive slows down this many times later than other searches, because a lease is at risk.
+	// For a keep-alive, the interval between new connections is the age of the search divided by this number.
 	keepAliveUrgency = 2
 )
 
@@ -32,7 +32,7 @@ type failureDetector struct {
 
 // A replicaSearch probes each address once, and then goes around at growing intervals, on new connections.
 type replicaSearch struct {
-	isForKeepAlive             bool
+	priority                   int
 	started, probed, connected time.Time
 	// asked has the last probe at each address.
 	asked, firstReconnect map[*replica]time.Time
@@ -64,7 +64,7 @@ func (d *failureDetector) suspect(a *attempt) {
 }
 
 // probe returns where to send the call of this attempt as the next probe, or nil if no probe is due. A new search
-// counts as waited old. A keep-alive takes the search over, because other calls may be waiting for a disk.
+// counts as waited old. A call with a higher priority takes the search over.
 func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	if since(a.replica.heard.get()) < d.late(a) {
 		return nil
@@ -76,11 +76,11 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	now, s := time.Now(), d.search
 	if s == nil || since(s.probed) > maxReconnect {
 		start := now.Add(-waited)
-		s = &replicaSearch{a.isKeepAlive, start, start, start, map[*replica]time.Time{}, map[*replica]time.Time{}}
+		s = &replicaSearch{a.priority, start, start, start, map[*replica]time.Time{}, map[*replica]time.Time{}}
 		d.search = s
 	}
-	if a.isKeepAlive && !s.isForKeepAlive {
-		s.isForKeepAlive, s.asked = true, map[*replica]time.Time{}
+	if a.priority > s.priority {
+		s.priority, s.asked = a.priority, map[*replica]time.Time{}
 	}
 	if s.asked[a.replica].IsZero() {
 		s.asked[a.replica] = a.started
@@ -93,13 +93,13 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	}
 	// The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
 	grown := s.connected.Sub(s.started)
-	if s.isForKeepAlive {
+	if a.isKeepAlive {
 		grown /= keepAliveUrgency
 	}
 	least := longer(minReconnect*time.Duration(len(order)), shorter(2*d.responseTime(), d.overdue(a)))
 	reconnect := shorter(longer(least, grown), maxReconnect)
 	isFirstRound, interval := s.asked[next].IsZero(), shorter(reconnect, d.overdue(a))
-	if s.isForKeepAlive != a.isKeepAlive {
+	if s.priority != a.priority {
 		interval = d.overdue(a)
 	} else if isFirstRound {
 		interval = d.late(a)

@@ -18,6 +18,9 @@ const REPEATABLE_MS = 540_000;
 
 const MAX_ATTEMPT_TIMEOUT_MS = 3_000;
 
+/** After a busy replica has rejected a write, an attempt with less time would only risk that its outcome is unknown. */
+const MIN_WRITE_MS = 1_000;
+
 /** The response to a long poll is due this long after its wait. An idle fleet then opens few connections in vain. */
 const POLL_GRACE_MS = 700;
 
@@ -49,8 +52,8 @@ class Call {
      */
     #retry;
     #hasMadeLastAttempt = false;
-    /** @type {{next: Replica, follows(waiting: Attempt): boolean} | undefined} */
-    #departure;
+    /** @type {{next: Replica, follows(waiting: Attempt): boolean}[]} */
+    #departures = [];
     /** These times count from the start. */
     #nowMs = stopwatch();
     #dueMs = 0;
@@ -104,16 +107,16 @@ class Call {
     /** See `leave` of the cell. @param {Replica} next @param {(waiting: Attempt) => boolean} follows */
     follow(next, follows) {
         if (!this.#open.some(follows)) return;
-        this.#departure = { next, follows };
+        this.#departures.push({ next, follows });
         this.#woken.abort(next);
     }
 
     async #attempt() {
         const { signal, isBackground } = this.#options;
         while (this.leftMs() > 0 && (this.#asks || this.#open.length > 0) && !signal?.aborted) {
-            const [departure, latest] = [this.#departure, this.#open.at(-1)];
-            this.#departure = undefined;
-            if (this.#asks && !this.#retry && latest && departure?.follows(latest)) this.#send(departure.next);
+            const latest = this.#open.at(-1);
+            const departure = this.#departures.splice(0).find(({ follows }) => latest && follows(latest));
+            if (this.#asks && !this.#retry && departure) this.#send(departure.next);
             else if (this.#asks && this.#nowMs() >= this.#dueMs) this.#ask();
             const untilMs = this.#asks ? Math.min(this.#dueMs, this.#deadlineMs) : this.#deadlineMs;
             await pause(Math.min(untilMs - this.#nowMs(), this.leftMs()), [signal, this.#woken.signal], isBackground);
@@ -189,6 +192,7 @@ class Call {
         const isStale = this.#request.path.includes('consistency=stale');
         const attempt = new Attempt(replica, isProbe);
         Object.assign(attempt, { waitMs, holdMs, timeoutMs: this.#attemptTimeoutMs, isKeepAlive, isStale });
+        attempt.priority = isKeepAlive ? 2 : Number(!this.#isWrite);
         this.#dueMs = this.#nowMs() + holdMs + this.#cell.detector.lateMs(attempt);
         [this.#asks, this.#retry] = [!at, undefined];
         this.#askedInRound.add(replica);
@@ -258,7 +262,8 @@ class Call {
         const [cell, { isKeepAlive, isPoll, waitMs, timeoutMs }] = [this.#cell, this.#options];
         const isOverload = ['overloaded', 'rate-limited', 'timed-out'].includes(failed.code);
         cell.failed(failed.replica);
-        cell.detector.suspect(failed);
+        // A replica that is only busy is alive, so the calls that wait there stay.
+        if (!isOverload) cell.detector.suspect(failed);
         const beyondFirstRound = ++this.#failures - cell.members.usable.length;
         const [nowMs, leftMs] = [this.#nowMs(), this.leftMs()];
         this.#asks &&= !(isPoll && waitMs > 0);
@@ -276,6 +281,10 @@ class Call {
             pauseEndMs: isOverload && !isKeepAlive ? nowMs + cell.overloadPauseMs() : 0,
             lastChanceMs: nowMs + spareMs,
         };
+        if (this.#isWrite && !this.#mayBeDone && isOverload) {
+            this.#retry.lastChanceMs = Math.min(this.#retry.lastChanceMs, this.#deadlineMs - MIN_WRITE_MS);
+            if (this.#retry.lastChanceMs < nowMs) this.#retry.notBeforeMs = this.#retry.lastChanceMs = Infinity;
+        }
         this.#dueMs = Math.min(this.#retry.notBeforeMs, this.#retry.lastChanceMs);
         this.#asks &&= this.#deadlineMs - nowMs >= 50;
     }

@@ -13,7 +13,7 @@ const LATE_MS = 300;
 const MIN_RECONNECT_MS = 500;
 const MAX_RECONNECT_MS = 10_000;
 
-/** A search for a keep-alive slows down this many times later than other searches, because a lease is at risk. */
+/** For a keep-alive, the interval between new connections is the age of the search divided by this number. */
 const KEEP_ALIVE_URGENCY = 2;
 
 /** Probes each address once, and then goes around at growing intervals, on new connections. */
@@ -23,9 +23,9 @@ class Search {
     /** @type {Map<Replica, number>} */
     firstReconnectMs = new Map();
 
-    /** @param {boolean} isForKeepAlive @param {number} startMs */
-    constructor(isForKeepAlive, startMs) {
-        this.isForKeepAlive = isForKeepAlive;
+    /** @param {number} priority @param {number} startMs */
+    constructor(priority, startMs) {
+        this.priority = priority;
         this.startMs = this.probedMs = this.connectedMs = startMs;
     }
 }
@@ -61,7 +61,7 @@ class FailureDetector {
 
     /**
      * Returns where to send the call of this attempt as the next probe, if a probe is due. A new search counts as `waitedMs` old.
-     * A keep-alive takes the search over, because other calls may be waiting for a disk.
+     * A call with a higher priority takes the search over.
      * @param {Attempt} late @param {number} waitedMs
      */
     probe(late, waitedMs) {
@@ -70,17 +70,17 @@ class FailureDetector {
         const [nowMs, order, overdueMs] = [performance.now(), this.#cell.inOrder(), this.overdueMs(late)];
         let search = this.#search;
         if (!search || nowMs - search.probedMs > MAX_RECONNECT_MS) {
-            search = this.#search = new Search(late.isKeepAlive, nowMs - waitedMs);
+            search = this.#search = new Search(late.priority, nowMs - waitedMs);
         }
-        if (late.isKeepAlive && !search.isForKeepAlive) [search.isForKeepAlive, search.asked] = [true, new Set()];
+        if (late.priority > search.priority) [search.priority, search.asked] = [late.priority, new Set()];
         const asked = search.asked.add(late.replica);
         const unasked = order.find((each) => !asked.has(each));
         // The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
-        const grownMs = (search.connectedMs - search.startMs) / (search.isForKeepAlive ? KEEP_ALIVE_URGENCY : 1);
+        const grownMs = (search.connectedMs - search.startMs) / (late.isKeepAlive ? KEEP_ALIVE_URGENCY : 1);
         const minMs = Math.max(MIN_RECONNECT_MS * order.length, Math.min(2 * this.roundTripMs, overdueMs));
         const reconnectMs = Math.min(Math.max(minMs, grownMs), MAX_RECONNECT_MS);
         const intervalMs = unasked ? this.lateMs(late) : Math.min(reconnectMs, overdueMs);
-        const dueMs = search.probedMs + (search.isForKeepAlive === late.isKeepAlive ? intervalMs : overdueMs);
+        const dueMs = search.probedMs + (search.priority === late.priority ? intervalMs : overdueMs);
         // A timer may fire a fraction of a millisecond early.
         if (nowMs + 1 < dueMs) return undefined;
         const next = unasked ?? [...asked].find((each) => order.includes(each)) ?? order[0];

@@ -53,6 +53,8 @@ class Attempt:
     # The attempt timeout, which begins when the response is due.
     timeout: float = 0
     is_keep_alive: bool = False
+    # The detector prefers a keep-alive (2) as its probe, then a read (1). A write (0) may be waiting for a disk.
+    priority: int = 0
     # Over HTTP, how long the caller's thread can wait for the reply to begin, and then for each of its parts.
     brief: float = 0
     stall: float = 0

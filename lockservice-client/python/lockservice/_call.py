@@ -29,6 +29,9 @@ _REPEATABLE_SECONDS = 540
 
 _MAX_ATTEMPT_TIMEOUT_SECONDS = 3
 
+# After a busy replica has rejected a write, an attempt with less time would only risk that its outcome is unknown.
+_MIN_WRITE_SECONDS = 1
+
 # The response to a long poll is due this long after its wait. An idle fleet then opens few connections in vain.
 _POLL_GRACE_SECONDS = 0.7
 
@@ -215,7 +218,7 @@ class Call:
             # The caller needs a response at once now.
             self._wait = 0
         attempt = self._attempt_at(replica)
-        attempt.is_probe = is_probe
+        attempt.is_probe, attempt.priority = is_probe, 2 if attempt.is_keep_alive else int(not self._is_write)
         if replica in self._open.values():
             # The first attempt there is the first to be answered. Its copies must not use up sockets in an outage.
             attempt.limit = min(attempt.limit, attempt.hold + 2 * self._detector.overdue(attempt))
@@ -349,8 +352,9 @@ class Call:
         self._where = replica.address
         log.debug("%s %s failed at %s: %s", self._method, self._path, self._where, self._last)
         replicas.failed(replica)
-        self._detector.suspect(attempt, replica)
-        is_overload = attempt.code in ("overloaded", "rate-limited", "timed-out")
+        # A replica that is only busy is alive, so the calls that wait there stay.
+        if not (is_overload := attempt.code in ("overloaded", "rate-limited", "timed-out")):
+            self._detector.suspect(attempt, replica)
         self._failures += 1
         self._asks &= not (timing.is_poll and self._wait)
         if (beyond_first_round := self._failures - len(replicas.members.usable())) >= 0:
@@ -365,6 +369,10 @@ class Call:
         not_before = now + (min(pause, timing.timeout / 24) if timing.is_keep_alive else pause)
         pause_end = now + replicas.overload_pause() if is_overload and not timing.is_keep_alive else 0
         spare = math.inf if self._has_made_last_attempt else left - min(self._detector.late(attempt), left / 2)
+        if self._is_write and not self._may_be_done and is_overload:
+            spare = min(spare, self._deadline - _MIN_WRITE_SECONDS - now)
+            if spare < 0:
+                not_before = spare = math.inf
         self._retry = _Retry(attempt, replica, not_before, pause_end, now + spare)
         self._due = min(not_before, now + spare)
         self._asks &= self._deadline - now >= 0.05

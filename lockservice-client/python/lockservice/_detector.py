@@ -19,15 +19,15 @@ from ._settings import Address
 MIN_RECONNECT_SECONDS = 0.5
 _MAX_RECONNECT_SECONDS = 10
 
-# A search for a keep-alive slows down this many times later than other searches, because a lease is at risk.
+# For a keep-alive, the interval between new connections is the age of the search divided by this number.
 _KEEP_ALIVE_URGENCY = 2
 
 
 class _Search:
     """Probes each address once, and then goes around at growing intervals, on new connections."""
 
-    def __init__(self, is_for_keep_alive: bool, started: float) -> None:
-        self.is_for_keep_alive = is_for_keep_alive
+    def __init__(self, priority: int, started: float) -> None:
+        self.priority = priority
         self.started = self.probed = self.connected = started
         # The last probe at each address, and its first new connection.
         self.asked: dict[Replica, float] = {}
@@ -61,28 +61,27 @@ class FailureDetector:
     ) -> Replica | None:
         """Returns where to send the call of this attempt as the next probe, or None if no probe is due.
 
-        A new search counts as `waited` old. A keep-alive takes the search over, because other calls may be waiting for
-        a disk.
+        A new search counts as `waited` old. A call with a higher priority takes the search over.
         """
         if replica.silence() < self.late(late):
             return None
         self.suspect(late, replica)
         now, search, overdue = time.monotonic(), self._search, self.overdue(late)
         if not search or now - search.probed > _MAX_RECONNECT_SECONDS:
-            search = self._search = _Search(late.is_keep_alive, now - waited)
-        if late.is_keep_alive and not search.is_for_keep_alive:
-            search.is_for_keep_alive, search.asked = True, {}
+            search = self._search = _Search(late.priority, now - waited)
+        if late.priority > search.priority:
+            search.priority, search.asked = late.priority, {}
         asked = search.asked
         asked.setdefault(replica, late.sent_at)
         chosen = min(order, key=lambda each: asked.get(each, -math.inf))
         is_first_round = chosen not in asked
         # The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
-        grown = (search.connected - search.started) / (_KEEP_ALIVE_URGENCY if search.is_for_keep_alive else 1)
+        grown = (search.connected - search.started) / (_KEEP_ALIVE_URGENCY if late.is_keep_alive else 1)
         least = max(MIN_RECONNECT_SECONDS * len(order), min(2 * self.round_trip, overdue))
         reconnect = min(max(least, grown), _MAX_RECONNECT_SECONDS)
         interval = self.late(late) if is_first_round else min(reconnect, overdue)
         # The millisecond makes up for rounding.
-        if now + 0.001 < search.probed + (interval if search.is_for_keep_alive == late.is_keep_alive else overdue):
+        if now + 0.001 < search.probed + (interval if search.priority == late.priority else overdue):
             return None
         search.probed = asked[chosen] = now
         if is_first_round:

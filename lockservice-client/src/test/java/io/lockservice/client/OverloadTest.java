@@ -118,6 +118,33 @@ final class OverloadTest {
         assertThat(reads).allMatch(Future::succeeded);
     }
 
+    @ParameterizedTest
+    @CsvSource({"503, overloaded", "429, rate-limited", "503, timed-out"})
+    void oneRejectionMovesNoWaitingCall(int status, String code) {
+        LockServiceClient client = fixture.client();
+        for (int i = 0; i < 5; i++) {
+            client.openSession(SessionOptions.named("waits"));
+        }
+        fixture.time.advanceMs(10);
+        fixture.network.calls().clear();
+        fixture.network.proxy(call -> fixture.network.calls().isEmpty() ? refusal(status, code) : null);
+        Future<Response> read = client.execute(READ);
+        fixture.time.advanceMs(1_100);
+        assertThat(read.succeeded()).isTrue();
+        assertThat(fixture.network.calls()).hasSize(2);
+    }
+
+    @Test
+    void theLastAttemptOfARejectedWriteHasTimeForItsResponse() {
+        fixture.network.all(ReplicaMode.OVERLOADED);
+        Future<Response> write = fixture.client().execute(Operation.put("/v1/files/ls/local/x"));
+        fixture.time.advanceMs(8_900);
+        fixture.network.all(ReplicaMode.UP);
+        fixture.network.latencyMs(700);
+        fixture.time.advanceMs(1_100);
+        assertThat(write.succeeded()).isTrue();
+    }
+
     @Test
     void aSessionOutlastsACellThatNeedsSecondsForEachKeepAlive() {
         int neededMs = 2_500;

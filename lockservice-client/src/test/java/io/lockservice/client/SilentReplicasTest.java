@@ -206,6 +206,23 @@ final class SilentReplicasTest {
     }
 
     @Test
+    void writesThatWaitForADiskDoNotKeepAReadAtASilentReplica() {
+        silence(0);
+        fixture.network.proxy(call -> {
+            fixture.network.latencyMs(call.path().equals(WRITE.path()) ? 60_000 : 1);
+            return null;
+        });
+        LockServiceClient client = client();
+        for (int i = 0; i < 20; i++) {
+            client.execute(WRITE);
+        }
+        fixture.time.advanceMs(2_000);
+        Future<Response> read = client.execute(READ);
+        fixture.time.advanceMs(1_000);
+        assertTrue(read.succeeded());
+    }
+
+    @Test
     void aLargeBodyGetsTimeToTravel() {
         fixture.network.latencyMs(3_000);
         Future<Response> write = client().execute(WRITE.withBody(Buffer.buffer(new byte[200_000])));

@@ -47,6 +47,11 @@ final class Attempt {
         return operation.timing().lane() == Lane.KEEP_ALIVE;
     }
 
+    /** Which call the detector prefers as its probe. A write may be waiting for a disk, and a keep-alive also renews a lease. */
+    int priority() {
+        return isKeepAlive() ? 2 : operation.isWrite() ? 0 : 1;
+    }
+
     boolean isStale() {
         return Call.isStale(operation.path());
     }

@@ -51,8 +51,8 @@ public final class Attempts {
     private static final int UNAUTHORIZED = 401;
     private static final long LAST_MOMENT_MS = 20;
 
-    /** After a busy replica has refused a write, an attempt with less time would only risk that its outcome is unknown. */
-    private static final long SHORTEST_WRITE_MS = 250;
+    /** After a busy replica has rejected a write, an attempt with less time would only risk that its outcome is unknown. */
+    private static final long MIN_WRITE_MS = 1_000;
 
     /** How long a call that trusts no replica lasts at least. Some callers try again without a pause. */
     private static final long UNTRUSTED_MS = 1_000;
@@ -235,17 +235,18 @@ public final class Attempts {
             // The client is set up wrongly, so waiting does not help.
             after(UNTRUSTED_MS - TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - startNanos), this::giveUp);
         } else {
-            pause(attempt, pauseMs, atLeastMs > 0);
+            pause(attempt, attempt.isKeepAlive() ? pauses.cap(pauseMs) : pauseMs, atLeastMs > 0);
         }
     }
 
     /** If the pause does not fit, the operation makes one last attempt, just in time for its response. */
     private void pause(Attempt failed, long pauseMs, boolean wasRejected) {
         long leftMs = leftMs();
-        long spareMs = leftMs - Math.min(detector.lateMs(failed), leftMs / 2);
+        long minMs = wasRejected && isDoneOnce() && !isInDoubt() ? MIN_WRITE_MS : 0;
+        long spareMs = leftMs - Math.max(minMs, Math.min(detector.lateMs(failed), leftMs / 2));
         if (pauseMs <= 0) {
             retry(failed);
-        } else if (isLastAttempt || (wasRejected && isDoneOnce() && !isInDoubt() && leftMs / 2 < SHORTEST_WRITE_MS)) {
+        } else if (isLastAttempt || spareMs < 0) {
             // A caller that tries again at once must still have paused.
             after(leftMs, this::giveUp);
         } else {
@@ -323,7 +324,7 @@ public final class Attempts {
         // A slow cell may need longer to reach its leader in each round. Any response to a keep-alive renews the lease.
         long cellMs = attempt.isKeepAlive() ? Long.MAX_VALUE : attempt.timeoutMs << Math.min(MAX_DOUBLINGS, rounds);
         // The transport gives up a moment sooner, because only it knows whether the call was sent.
-        long timeoutMs = leftMs() - (leftMs > SHORTEST_WRITE_MS ? LAST_MOMENT_MS : 0);
+        long timeoutMs = leftMs() - (leftMs > 10 * LAST_MOMENT_MS ? LAST_MOMENT_MS : 0);
         Call call = failover.call(
                 address, operation.timing().lane(), operation, headers, timeoutMs, cellMs, attempt.push(interim));
         failover.transport().send(call).onComplete((response, failure) -> {
@@ -380,10 +381,14 @@ public final class Attempts {
             return;
         }
         // Behind a proxy, only a new connection can lead to a replica that has a leader.
-        boolean lacksLeader = lastFailure != null && Problems.isCode(lastFailure, ProblemCode.NO_LEADER.label());
-        boolean needsProbe = lacksLeader && !failover.members().contains(failed.address);
+        boolean needsProbe = hasFailedWith(ProblemCode.NO_LEADER, ProblemCode.TOO_STALE)
+                && !failover.members().contains(failed.address);
         Address probed = needsProbe ? detector.probe(failed, FailureDetector.MIN_RECONNECT_MS) : null;
         send(probed == null ? nextAddress() : probed);
+    }
+
+    private boolean hasFailedWith(ProblemCode... codes) {
+        return lastFailure != null && Problems.isCode(lastFailure, Set.of(codes));
     }
 
     private void timedOut() {
@@ -474,7 +479,7 @@ public final class Attempts {
                 unanswered = said.code();
             }
             boolean isBusy = verdict == Verdict.BUSY && !hasOthersToAsk(response);
-            if (!attempt.isKeepAlive() && (isBusy || Problems.isCode(lastFailure, ProblemCode.TIMED_OUT.label()))) {
+            if (!attempt.isKeepAlive() && (isBusy || hasFailedWith(ProblemCode.TIMED_OUT))) {
                 pauseEndNanos = loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(failover.overloadPauseMs());
             }
             goOnAfter(attempt, isBusy ? retryAfterMs(response) : 0);
@@ -576,6 +581,10 @@ public final class Attempts {
     /** An attempt has ended without a final answer. If there is a later one, that decides about the next step. */
     private void goOnAfter(Attempt attempt, long atLeastMs) {
         failover.blame(attempt.address, attempt.sentNanos);
+        // A replica that is only busy is alive, so the calls that wait there stay.
+        if (!hasFailedWith(ProblemCode.OVERLOADED, ProblemCode.RATE_LIMITED, ProblemCode.TIMED_OUT)) {
+            detector.suspect(attempt);
+        }
         if (ending != null) {
             endWith(ending);
         } else if (attempt.equals(latest)) {

@@ -273,7 +273,6 @@ public final class Failover {
     /** The attempt that was sent to {@code address} at {@code sentNanos} has failed. */
     void blame(Address address, long sentNanos) {
         endpoints.failed(address, sentNanos);
-        detector.suspect(address, sentNanos);
         cell.missed(address);
         members.probeAll();
     }

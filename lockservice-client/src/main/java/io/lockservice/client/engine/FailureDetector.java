@@ -21,7 +21,7 @@ final class FailureDetector {
 
     private static final long MAX_RECONNECT_MS = 10_000;
 
-    /** A search for a keep-alive slows down this many times later than other searches, because a lease is at risk. */
+    /** For a keep-alive, the interval between new connections is the age of the search divided by this number. */
     private static final int KEEP_ALIVE_URGENCY = 2;
 
     private final Failover failover;
@@ -36,7 +36,7 @@ final class FailureDetector {
     /** When the search first opened a further connection to each address. */
     private final Map<Address, Long> reconnectedNanos = new HashMap<>();
 
-    private boolean isForKeepAlive;
+    private int priority;
     private long startNanos;
     private long probedMs;
     private long connectedMs;
@@ -66,28 +66,28 @@ final class FailureDetector {
         return respondedNanos.containsKey(address) ? msSince(respondedNanos.get(address)) : Long.MAX_VALUE;
     }
 
-    /** The client leaves this address if a later attempt on another connection gets its response first. */
-    void suspect(Address address, long sentNanos) {
-        suspects.putIfAbsent(address, sentNanos);
+    /** The client leaves the address of this attempt if a later attempt on another connection gets its response first. */
+    void suspect(Attempt attempt) {
+        suspects.putIfAbsent(attempt.address, attempt.sentNanos);
     }
 
     /**
      * Returns where to send the call of this attempt as the next probe, or null if no probe is due. A new search counts as {@code waitedMs}
-     * old. A keep-alive takes the search over, because other calls may be waiting for a disk.
+     * old. A call with a higher priority takes the search over.
      */
     @Nullable
     Address probe(Attempt late, long waitedMs) {
         if (silentMs(late.address) < lateMs(late)) {
             return null;
         }
-        suspect(late.address, late.sentNanos);
+        suspect(late);
         failover.members().probeAll();
         if (asked.isEmpty() || msSince(startNanos) - probedMs > MAX_RECONNECT_MS) {
             endSearch();
             startNanos = failover.loop().elapsedNanos() - TimeUnit.MILLISECONDS.toNanos(waitedMs);
         }
-        if (late.isKeepAlive() && !isForKeepAlive) {
-            isForKeepAlive = true;
+        if (late.priority() > priority) {
+            priority = late.priority();
             asked.clear();
         }
         Endpoints endpoints = failover.endpoints();
@@ -95,11 +95,11 @@ final class FailureDetector {
         asked.retainAll(endpoints.all());
         boolean isFirstRound = endpoints.hasOtherThan(asked);
         // The interval grows with the age of the search, so that a fleet does not overload a slow cell.
-        long grownMs = connectedMs / (isForKeepAlive ? KEEP_ALIVE_URGENCY : 1);
+        long grownMs = connectedMs / (late.isKeepAlive() ? KEEP_ALIVE_URGENCY : 1);
         long minMs = Math.max(MIN_RECONNECT_MS * endpoints.size(), Math.min(slowMs(), overdueMs(late)));
         long reconnectMs = Math.min(Math.max(minMs, grownMs), MAX_RECONNECT_MS);
         long intervalMs = isFirstRound ? lateMs(late) : Math.min(reconnectMs, overdueMs(late));
-        if (msSince(startNanos) - probedMs < (isForKeepAlive == late.isKeepAlive() ? intervalMs : overdueMs(late))) {
+        if (msSince(startNanos) - probedMs < (priority == late.priority() ? intervalMs : overdueMs(late))) {
             return null;
         }
         probedMs = msSince(startNanos);
@@ -145,7 +145,7 @@ final class FailureDetector {
     private void endSearch() {
         asked.clear();
         reconnectedNanos.clear();
-        isForKeepAlive = false;
+        priority = 0;
         probedMs = connectedMs = 0;
     }
 

@@ -156,6 +156,22 @@ class ConnectionsTest {
         }
     }
 
+    /** The first address rejects one read. The keep-alives of ten locks wait there for 20 s, and must stay. */
+    @ParameterizedTest
+    @FieldSource(SMALL)
+    void oneRejectionMovesNoWaitingCall(Language language) throws Exception {
+        try (Relay relay = new Relay(cell.urls()[0]);
+                Driver driver = new Driver(
+                        language, language.sources(), settings(relay.urls() + "," + cell.urls()[1], LONG, false))) {
+            assertEquals("ok", driver.ask("many", name(driver, "lock-"), "10"));
+            int earlier = further(driver);
+            relay.set(Relay.Fault.OVERLOADED_READS);
+            driver.ask("get", "/v1/whoami");
+            driver.ask("get", "/v1/whoami");
+            assertTrue(further(driver) - earlier <= 4, driver::toString);
+        }
+    }
+
     @Test
     void rejectedCallsBackOffUntilTheirDeadline() throws Exception {
         byte[] rejection = "{\"status\":503,\"code\":\"overloaded\",\"detail\":\"busy\"}".getBytes(UTF_8);

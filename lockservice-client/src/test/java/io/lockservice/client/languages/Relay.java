@@ -38,6 +38,8 @@ final class Relay implements AutoCloseable {
         NO_NEWS,
         /** Each request for a lock takes three seconds, as in a busy cell. */
         SLOW_LOCKS,
+        /** Each GET is rejected as by a replica that is overloaded. */
+        OVERLOADED_READS,
         /** Nothing passes, and the connections stay open. */
         SILENT
     }
@@ -88,6 +90,14 @@ final class Relay implements AutoCloseable {
             }
             if (fault == Fault.DELETIONS_REFUSED && exchange.getRequestMethod().equals("DELETE")) {
                 reply(exchange, 502, "<h1>Bad Gateway</h1>".getBytes(StandardCharsets.UTF_8));
+            } else if (fault == Fault.OVERLOADED_READS
+                    && exchange.getRequestMethod().equals("GET")) {
+                exchange.getResponseHeaders().set("Lockservice-Replica", "1");
+                reply(
+                        exchange,
+                        503,
+                        "{\"status\":503,\"code\":\"overloaded\",\"detail\":\"busy\"}"
+                                .getBytes(StandardCharsets.UTF_8));
             } else if (!awaitEndOfSilence(false)) {
                 HttpResponse<byte[]> answer = forward(exchange, replica, body);
                 if (!awaitEndOfSilence(exchange.getRequestURI().getPath().matches(".*/(keepalive|events)"))
