@@ -41,7 +41,7 @@ final class HoldsOfThreads {
         }
         // A thread may take several permits of a semaphore.
         List<Key> keys = kind.permits() > 1 ? List.of() : List.of(key);
-        return warnIfLong(thread, name, take(thread, keys, wait, kind, () -> locks.lock(name, wait, kind)));
+        return warnIfLong(thread, name, take(thread, keys, wait, () -> locks.lock(name, wait, kind)));
     }
 
     Pending<Hold> lockAll(Thread thread, List<String> names, @Nullable Duration wait, List<LockOption> options) {
@@ -50,9 +50,7 @@ final class HoldsOfThreads {
                 .map(each -> new Key(thread, locks.calls().fullName(each), false))
                 .toList();
         return warnIfLong(
-                thread,
-                String.join(", ", names),
-                take(thread, keys, wait, kind, () -> locks.lockAll(names, wait, kind)));
+                thread, String.join(", ", names), take(thread, keys, wait, () -> locks.lockAll(names, wait, kind)));
     }
 
     /** Only a warning, because a hold may have moved to another thread. */
@@ -76,7 +74,7 @@ final class HoldsOfThreads {
     }
 
     private Pending<Hold> take(
-            Thread thread, List<Key> keys, @Nullable Duration wait, LockKind kind, Supplier<Pending<ClientHold>> call) {
+            Thread thread, List<Key> keys, @Nullable Duration wait, Supplier<Pending<ClientHold>> call) {
         String selfWait = selfWait(keys);
         if (wait == null && selfWait != null) {
             throw new LockServiceException(ProblemCode.DEADLOCK.label(), selfWait);
