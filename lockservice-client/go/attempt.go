@@ -47,6 +47,10 @@ func (a *attempt) delay() time.Duration {
 	return shorter(since(a.started)-a.hold, since(a.progress()))
 }
 
+func (a *attempt) isHTTPAtProxy() bool {
+	return a.channel.Load() == nil && a.isSent.Load() && !a.replica.cell.members.lists(a.replica)
+}
+
 // sharesConnection says whether this attempt went to the same address as the other, and on its channel or after it.
 func (a *attempt) sharesConnection(other *attempt) bool {
 	carrier := a.channel.Load()

@@ -222,6 +222,10 @@ func (k *call) check() {
 	if !k.isKeepAlive {
 		overdue <<= len(k.open) - 1
 	}
+	if latest.isHTTPAtProxy() {
+		// A proxy may have sent a request over plain HTTP to another replica than the other calls.
+		overdue = shorter(overdue, longer(late, 4*d.responseTime())*time.Duration(len(k.open)))
+	}
 	switch lateAfter := d.late(latest); {
 	case delay < lateAfter:
 		k.due = since(k.started) + lateAfter - delay

@@ -14,6 +14,8 @@ const (
 	maxReconnect = 10 * time.Second
 	// For a keep-alive, the interval between new connections is the age of the search divided by this number.
 	keepAliveUrgency = 2
+	// Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
+	maxHTTPProbe = time.Second
 )
 
 // A failureDetector decides for all calls of a client whether a connection is dead or only slow. While calls are late
@@ -70,7 +72,7 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 		return nil
 	}
 	d.suspect(a)
-	order := d.cell.inOrder()
+	order, isBalanced := d.cell.inOrder(), a.isHTTPAtProxy()
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
 	now, s := time.Now(), d.search
@@ -99,6 +101,9 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	least := longer(minReconnect*time.Duration(len(order)), shorter(2*d.responseTime(), d.overdue(a)))
 	reconnect := shorter(longer(least, grown), maxReconnect)
 	isFirstRound, interval := s.asked[next].IsZero(), shorter(reconnect, d.overdue(a))
+	if isBalanced {
+		interval = shorter(interval, longer(maxHTTPProbe, 2*d.responseTime()))
+	}
 	if s.priority != a.priority {
 		interval = d.overdue(a)
 	} else if isFirstRound {

@@ -4,7 +4,7 @@
 const { randomUUID } = require('node:crypto');
 const { Attempt } = require('./attempt.js');
 const { backoffMs, pause, stopwatch } = require('./clock.js');
-const { MIN_RECONNECT_MS } = require('./detector.js');
+const { LATE_MS, MIN_RECONNECT_MS } = require('./detector.js');
 const { LockServiceError, OutcomeUnknownError, hasCode, unavailable } = require('./errors.js');
 
 /** @typedef {import('./index.d.ts').Reply} Reply */
@@ -164,7 +164,11 @@ class Call {
         const silenceMs = Math.min(...open.map((each) => each.replica.silenceMs()));
         for (const each of open) if (each.delayMs() >= detector.overdueMs(each)) own.missed(each.replica.address);
         const lateMs = detector.lateMs(latest);
-        const overdueMs = detector.overdueMs(latest) * 2 ** (latest.isKeepAlive ? 0 : open.length - 1);
+        let overdueMs = detector.overdueMs(latest) * 2 ** (latest.isKeepAlive ? 0 : open.length - 1);
+        if (detector.isHttpAtProxy(latest)) {
+            // A proxy may have sent a request over plain HTTP to another replica than the other calls.
+            overdueMs = Math.min(overdueMs, Math.max(LATE_MS, 4 * detector.roundTripMs) * open.length);
+        }
         if (delayMs < lateMs) this.#dueMs = this.#nowMs() + lateMs - delayMs;
         else if (delayMs >= overdueMs && silenceMs < delayMs) this.#send(this.#nextReplica());
         // The longer a call has waited while others were served, the less a short silence means.

@@ -16,6 +16,9 @@ const MAX_RECONNECT_MS = 10_000;
 /** For a keep-alive, the interval between new connections is the age of the search divided by this number. */
 const KEEP_ALIVE_URGENCY = 2;
 
+/** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
+const MAX_HTTP_PROBE_MS = 1_000;
+
 /** Probes each address once, and then goes around at growing intervals, on new connections. */
 class Search {
     /** The address that was asked longest ago comes first. @type {Set<Replica>} */
@@ -54,6 +57,11 @@ class FailureDetector {
         return Math.min(Math.max(timeoutMs, 2 * this.roundTripMs), isKeepAlive ? 2 * timeoutMs : Infinity);
     }
 
+    /** @param {Attempt} attempt */
+    isHttpAtProxy({ channel, isSent, replica }) {
+        return !channel && isSent && !this.#cell.members.lists(replica);
+    }
+
     /** The client leaves the address of this attempt if a later attempt on another connection succeeds first. @param {Attempt} attempt */
     suspect({ replica, sentMs }) {
         if (!this.#suspects.has(replica)) this.#suspects.set(replica, sentMs);
@@ -79,7 +87,9 @@ class FailureDetector {
         const grownMs = (search.connectedMs - search.startMs) / (late.isKeepAlive ? KEEP_ALIVE_URGENCY : 1);
         const minMs = Math.max(MIN_RECONNECT_MS * order.length, Math.min(2 * this.roundTripMs, overdueMs));
         const reconnectMs = Math.min(Math.max(minMs, grownMs), MAX_RECONNECT_MS);
-        const intervalMs = unasked ? this.lateMs(late) : Math.min(reconnectMs, overdueMs);
+        let intervalMs = unasked ? this.lateMs(late) : Math.min(reconnectMs, overdueMs);
+        if (this.isHttpAtProxy(late))
+            intervalMs = Math.min(intervalMs, Math.max(MAX_HTTP_PROBE_MS, 2 * this.roundTripMs));
         const dueMs = search.probedMs + (search.priority === late.priority ? intervalMs : overdueMs);
         // A timer may fire a fraction of a millisecond early.
         if (nowMs + 1 < dueMs) return undefined;

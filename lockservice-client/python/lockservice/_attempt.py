@@ -80,6 +80,10 @@ class Attempt:
         """Even a replica that is cut off from its cell responds to a stale read."""
         return "consistency=stale" in self.request.path
 
+    @property
+    def is_by_http(self) -> bool:
+        return self.is_sent and not self.channel
+
     def delay(self) -> float:
         """The time since the response was due, or since its last part. A keep-alive must not wait behind a long one."""
         return min(self.started.elapsed() - self.hold, math.inf if self.is_keep_alive else self.since_progress())

@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
 from ._attempt import Attempt, NotSent, Outcome, Reply
-from ._clock import LOOK_SECONDS, Stopwatch, backoff
+from ._clock import LATE_SECONDS, LOOK_SECONDS, Stopwatch, backoff
 from ._detector import MIN_RECONNECT_SECONDS
 from ._errors import Error, OutcomeUnknown, Unavailable, refusal
 from ._process import start_thread
@@ -196,6 +196,9 @@ class Call:
                 self._replicas.own.missed(replica.address)
         late = self._detector.late(latest)
         overdue = self._detector.overdue(latest) * 2 ** (0 if latest.is_keep_alive else len(self._open) - 1)
+        if latest.is_by_http and at.address not in self._replicas.members.listed:
+            # A proxy may have sent a request over plain HTTP to another replica than the other calls.
+            overdue = min(overdue, max(LATE_SECONDS, 4 * self._detector.round_trip) * len(self._open))
         self._due = self._now() + min(max(delay / 4, _CHECK_SECONDS), _MAX_CHECK_SECONDS)
         # The longer a call has waited while others were served, the less a short silence means.
         is_silent = silence >= max(late, next(iter(self._open)).delay() / 2)

@@ -22,6 +22,9 @@ _MAX_RECONNECT_SECONDS = 10
 # For a keep-alive, the interval between new connections is the age of the search divided by this number.
 _KEEP_ALIVE_URGENCY = 2
 
+# Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
+_MAX_HTTP_PROBE_SECONDS = 1
+
 
 class _Search:
     """Probes each address once, and then goes around at growing intervals, on new connections."""
@@ -80,6 +83,8 @@ class FailureDetector:
         least = max(MIN_RECONNECT_SECONDS * len(order), min(2 * self.round_trip, overdue))
         reconnect = min(max(least, grown), _MAX_RECONNECT_SECONDS)
         interval = self.late(late) if is_first_round else min(reconnect, overdue)
+        if late.is_by_http and replica.address not in listed:
+            interval = min(interval, max(_MAX_HTTP_PROBE_SECONDS, 2 * self.round_trip))
         # The millisecond makes up for rounding.
         if now + 0.001 < search.probed + (interval if search.priority == late.priority else overdue):
             return None

@@ -356,7 +356,7 @@ public final class Attempts {
             }
         }
         long lateMs = detector.lateMs(attempt);
-        long overdueMs = detector.overdueMs(attempt) << (attempt.isKeepAlive() ? 0 : open.size() - 1);
+        long overdueMs = resent == null ? detector.overdueMs(attempt) : detector.repeatMs(attempt, open.size());
         // The longer an operation has waited while others were served, the less a short silence means.
         boolean isSilent =
                 delayMs >= lateMs && silentMs >= Math.max(lateMs, open.get(0).delayMs() / 2);
@@ -453,9 +453,13 @@ public final class Attempts {
             failover.retries().answered(attempt.tookMs());
             // This operation does not follow the client if its own response makes the client leave.
             latest = attempt;
-            failover.served(attempt);
+            failover.served(attempt, response);
             failover.saw(response);
             finalAnswer(attempt, response, verdict);
+            if (promise.future().isComplete()) {
+                // Earlier attempts at a replica that hangs would use up the connections to the proxy.
+                open.stream().filter(detector::isOvertakenAtProxy).toList().forEach(Attempt::abandon);
+            }
             return;
         }
         failover.saw(response);

@@ -278,12 +278,12 @@ public final class Failover {
     }
 
     /** An attempt has received a final response. */
-    void served(Attempt attempt) {
+    void served(Attempt attempt, Response response) {
         if (!attempt.isKeepAlive()) {
             servedNanos = loop.elapsedNanos();
             rejections = 0;
         }
-        detector.responded(attempt);
+        detector.responded(attempt, response.isWhole());
     }
 
     boolean hasServedSince(long nanos) {

@@ -24,6 +24,9 @@ final class FailureDetector {
     /** For a keep-alive, the interval between new connections is the age of the search divided by this number. */
     private static final int KEEP_ALIVE_URGENCY = 2;
 
+    /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
+    private static final long MAX_HTTP_PROBE_MS = 1_000;
+
     private final Failover failover;
     private final Map<Address, Long> respondedNanos = new HashMap<>();
 
@@ -35,6 +38,9 @@ final class FailureDetector {
 
     /** When the search first opened a further connection to each address. */
     private final Map<Address, Long> reconnectedNanos = new HashMap<>();
+
+    /** The addresses whose last response came over plain HTTP, and when its request was sent. */
+    private final Map<Address, Long> withoutChannel = new HashMap<>();
 
     private int priority;
     private long startNanos;
@@ -59,6 +65,20 @@ final class FailureDetector {
     long overdueMs(Attempt attempt) {
         long maxMs = attempt.isKeepAlive() ? 2 * attempt.timeoutMs : Long.MAX_VALUE;
         return Math.min(Math.max(attempt.timeoutMs, slowMs()), maxMs);
+    }
+
+    /** Whether a request over plain HTTP has overtaken this attempt at a proxy, which may have chosen another replica for it. */
+    boolean isOvertakenAtProxy(Attempt attempt) {
+        Long sentNanos = withoutChannel.get(attempt.address);
+        return sentNanos != null
+                && sentNanos - attempt.sentNanos > 0
+                && !failover.members().contains(attempt.address);
+    }
+
+    /** When a call with so many open attempts is repeated, if its address responds to other calls. */
+    long repeatMs(Attempt latest, int open) {
+        long usualMs = overdueMs(latest) << (latest.isKeepAlive() ? 0 : open - 1);
+        return isOvertakenAtProxy(latest) ? Math.min(usualMs, Math.max(LATE_MS, 2 * slowMs()) * open) : usualMs;
     }
 
     /** The time since the last final response from this address. */
@@ -99,6 +119,9 @@ final class FailureDetector {
         long minMs = Math.max(MIN_RECONNECT_MS * endpoints.size(), Math.min(slowMs(), overdueMs(late)));
         long reconnectMs = Math.min(Math.max(minMs, grownMs), MAX_RECONNECT_MS);
         long intervalMs = isFirstRound ? lateMs(late) : Math.min(reconnectMs, overdueMs(late));
+        if (withoutChannel.containsKey(late.address) && !failover.members().contains(late.address)) {
+            intervalMs = Math.min(intervalMs, Math.max(MAX_HTTP_PROBE_MS, slowMs()));
+        }
         if (msSince(startNanos) - probedMs < (priority == late.priority() ? intervalMs : overdueMs(late))) {
             return null;
         }
@@ -117,7 +140,12 @@ final class FailureDetector {
     }
 
     /** An attempt has received a final response. A stale read does not show that its replica still reaches a leader. */
-    void responded(Attempt attempt) {
+    void responded(Attempt attempt, boolean byChannel) {
+        if (byChannel) {
+            withoutChannel.remove(attempt.address);
+        } else {
+            withoutChannel.put(attempt.address, attempt.sentNanos);
+        }
         long tookMs = attempt.tookMs();
         roundTripMs = tookMs < 0 ? roundTripMs : Math.max(tookMs, (roundTripMs + tookMs) / 2);
         Address address = attempt.address;

@@ -22,9 +22,12 @@ import io.lockservice.client.virtual.ReplicaMode;
 import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.http.HttpMethod;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -136,6 +139,50 @@ final class OneAddressTest {
             fixture.time.advanceMs(30);
         }
         assertHolds(fixture.session(client), 14_000);
+    }
+
+    /** The proxy chooses a replica for each request, and one of three hangs. Without other calls, the address is then silent. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void writesGetPastAHungReplicaWithoutChannels(boolean hasOtherCalls) {
+        Random balancer = new Random(1);
+        List<Call> hung = new ArrayList<>();
+        Transport plainProxy = new Transport() {
+            @Override
+            public Future<Response> send(Call call) {
+                if (balancer.nextInt(3) > 0) {
+                    return fixture.network.send(call);
+                }
+                hung.add(call);
+                return Promise.<Response>promise().future();
+            }
+
+            @Override
+            public Future<Void> close() {
+                return Future.succeededFuture();
+            }
+        };
+        LockServiceClient client = ClientFixture.client(
+                fixture.time.machine(),
+                plainProxy,
+                ClientOptions.of(A).followLeader(false),
+                new Failover.Chance(new Random(1), "client."));
+        List<Future<Response>> writes = new ArrayList<>();
+        for (int i = 0; i < 3_000; i++) {
+            Future<Response> write = client.execute(Operation.put("/v1/files/ls/local/x"));
+            writes.add(write);
+            while (!write.isComplete()) {
+                if (hasOtherCalls) {
+                    client.execute(READ);
+                }
+                fixture.time.advanceMs(100);
+            }
+        }
+        assertThat(writes).allMatch(Future::succeeded);
+        assertThat(hung)
+                .filteredOn(call -> call.method().equals(HttpMethod.PUT))
+                .as("no hung attempt keeps its connection")
+                .allMatch(call -> Objects.requireNonNull(call.push()).end().isComplete());
     }
 
     private void assertHolds(Session session, long forMs) {
