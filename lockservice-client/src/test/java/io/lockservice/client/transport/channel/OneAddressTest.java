@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,28 +113,13 @@ final class OneAddressTest {
     @Test
     void anUnluckyHolderKeepsItsLeaseBesideOtherSessions() {
         Map<String, Integer> hangs = new HashMap<>();
-        Transport plainProxy = new Transport() {
-            @Override
-            public Future<Response> send(Call call) {
-                if (call.lane() == Lane.KEEP_ALIVE) {
-                    hangs.putIfAbsent(call.path(), hangs.size() == 19 ? 4 : 1);
-                    if (hangs.merge(call.path(), -1, Integer::sum) >= 0) {
-                        return Promise.<Response>promise().future();
-                    }
-                }
-                return fixture.network.send(call);
+        LockServiceClient client = behindPlainProxy(call -> {
+            if (call.lane() != Lane.KEEP_ALIVE) {
+                return false;
             }
-
-            @Override
-            public Future<Void> close() {
-                return Future.succeededFuture();
-            }
-        };
-        LockServiceClient client = ClientFixture.client(
-                fixture.time.machine(),
-                plainProxy,
-                ClientOptions.of(A).followLeader(false),
-                new Failover.Chance(new Random(1), "client."));
+            hangs.putIfAbsent(call.path(), hangs.size() == 19 ? 4 : 1);
+            return hangs.merge(call.path(), -1, Integer::sum) >= 0;
+        });
         for (int i = 0; i < 19; i++) {
             fixture.session(client);
             fixture.time.advanceMs(30);
@@ -147,26 +133,13 @@ final class OneAddressTest {
     void writesGetPastAHungReplicaWithoutChannels(boolean hasOtherCalls) {
         Random balancer = new Random(1);
         List<Call> hung = new ArrayList<>();
-        Transport plainProxy = new Transport() {
-            @Override
-            public Future<Response> send(Call call) {
-                if (balancer.nextInt(3) > 0) {
-                    return fixture.network.send(call);
-                }
+        LockServiceClient client = behindPlainProxy(call -> {
+            boolean hangs = balancer.nextInt(3) == 0;
+            if (hangs) {
                 hung.add(call);
-                return Promise.<Response>promise().future();
             }
-
-            @Override
-            public Future<Void> close() {
-                return Future.succeededFuture();
-            }
-        };
-        LockServiceClient client = ClientFixture.client(
-                fixture.time.machine(),
-                plainProxy,
-                ClientOptions.of(A).followLeader(false),
-                new Failover.Chance(new Random(1), "client."));
+            return hangs;
+        });
         List<Future<Response>> writes = new ArrayList<>();
         for (int i = 0; i < 3_000; i++) {
             Future<Response> write = client.execute(Operation.put("/v1/files/ls/local/x"));
@@ -183,6 +156,26 @@ final class OneAddressTest {
                 .filteredOn(call -> call.method().equals(HttpMethod.PUT))
                 .as("no hung attempt keeps its connection")
                 .allMatch(call -> Objects.requireNonNull(call.push()).end().isComplete());
+    }
+
+    /** A client behind a proxy without WebSockets. The calls that {@code hangs} selects never get a response. */
+    private LockServiceClient behindPlainProxy(Predicate<Call> hangs) {
+        Transport proxy = new Transport() {
+            @Override
+            public Future<Response> send(Call call) {
+                return hangs.test(call) ? Promise.<Response>promise().future() : fixture.network.send(call);
+            }
+
+            @Override
+            public Future<Void> close() {
+                return Future.succeededFuture();
+            }
+        };
+        return ClientFixture.client(
+                fixture.time.machine(),
+                proxy,
+                ClientOptions.of(A).followLeader(false),
+                new Failover.Chance(new Random(1), "client."));
     }
 
     private void assertHolds(Session session, long forMs) {
