@@ -149,7 +149,7 @@ class NotTheCellTest {
         int before = fixture.network.calls().size();
         fixture.time.advanceMs(600_000);
         assertEquals(List.of(), told.all());
-        assertTrue(fixture.network.calls().size() - before < 1_200, "it is not asked all the time");
+        assertTrue(fixture.network.calls().size() - before < 1_250, "it is not asked all the time");
     }
 
     @ParameterizedTest

@@ -225,8 +225,11 @@ public final class Attempts {
         if (beyondFirstRound > 0 && open.isEmpty()) {
             failover.retries().metOutage(lastFailure);
         }
-        long pauseMs = Math.max(failover.endpoints().waitMs(), pauses.delayMs(beyondFirstRound));
-        pauseMs = Math.max(atLeastMs, failover.cell().pauseMs(pauses.cap(pauseMs)));
+        // An operation that starts during an outage does not begin with the shortest pause again.
+        int doublings =
+                Long.SIZE - Long.numberOfLeadingZeros(failover.endpoints().outageMs() / Failover.FIRST_PAUSE_MS);
+        long pauseMs = pauses.delayMs(beyondFirstRound > 0 ? Math.max(beyondFirstRound, doublings) : 0);
+        pauseMs = Math.max(atLeastMs, failover.cell().pauseMs(pauseMs));
         if (leftMs() <= LAST_MOMENT_MS || operation.timing().once() || isRefusedByAll()) {
             endWith(this::giveUp);
         } else if (hasUnasked()) {
@@ -352,7 +355,7 @@ public final class Attempts {
             delayMs = Math.min(delayMs, each.delayMs());
             silentMs = Math.min(silentMs, detector.silentMs(each.address));
             if (each.delayMs() >= detector.overdueMs(each) && detector.silentMs(each.address) >= each.delayMs()) {
-                failover.blame(each.address, each.sentNanos);
+                failover.blame(each.address);
             }
         }
         long lateMs = detector.lateMs(attempt);
@@ -584,7 +587,7 @@ public final class Attempts {
 
     /** An attempt has ended without a final answer. If there is a later one, that decides about the next step. */
     private void goOnAfter(Attempt attempt, long atLeastMs) {
-        failover.blame(attempt.address, attempt.sentNanos);
+        failover.blame(attempt.address);
         // A replica that is only busy is alive, so the calls that wait there stay.
         if (!hasFailedWith(ProblemCode.OVERLOADED, ProblemCode.RATE_LIMITED, ProblemCode.TIMED_OUT)) {
             detector.suspect(attempt);

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * up at the operation's deadline. Confined to the loop.
  */
 public final class Failover {
-    private static final long FIRST_PAUSE_MS = 25;
+    static final long FIRST_PAUSE_MS = 25;
     private static final long FIRST_OVERLOAD_PAUSE_MS = 1_000;
     private static final long MAX_OVERLOAD_PAUSE_MS = 5_000;
     private static final long MAX_SERVER_WAIT_MS = 60_000;
@@ -83,7 +83,7 @@ public final class Failover {
         this.settings = settings;
         this.random = chance.random();
         this.keyPrefix = chance.keyPrefix();
-        this.endpoints = new Endpoints(loop, settings.addresses(), settings.maxBackoffMs(), random);
+        this.endpoints = new Endpoints(loop, settings.addresses());
         this.cell = new OwnCell(loop, settings, endpoints);
         this.members = new Members(this, settings, random);
         this.detector = new FailureDetector(this);
@@ -270,9 +270,9 @@ public final class Failover {
         return new Call(address, lane, operation.method(), operation.path(), sent, operation.body(), timeoutMs, push);
     }
 
-    /** The attempt that was sent to {@code address} at {@code sentNanos} has failed. */
-    void blame(Address address, long sentNanos) {
-        endpoints.failed(address, sentNanos);
+    /** An attempt at this address has failed, or is overdue. */
+    void blame(Address address) {
+        endpoints.failed(address);
         cell.missed(address);
         members.probeAll();
     }

@@ -154,7 +154,7 @@ final class FailureDetector {
         if (!reconnectedNanos.containsKey(address) || attempt.sentNanos - reconnectedNanos.get(address) < 0) {
             left.remove(address);
         }
-        left.forEach(failover::blame);
+        left.keySet().forEach(failover::blame);
         suspects.keySet().removeAll(left.keySet());
         failover.endpoints().succeeded(address);
         if (!attempt.isStale()) {

@@ -33,14 +33,13 @@ import org.jspecify.annotations.Nullable;
  * <p>An address that the cell reports may be unreachable from here, or belong to another cell, as {@code 127.0.0.1} does. So no call goes
  * there until this cell has answered a probe there. The leader is probed at once, and the others only when a replica has failed or is late.
  *
- * <p>A cell with observers has far replicas, and only the order of the configured addresses tells which are near. So after each list the
- * client returns to the first of them that serves. At an observer it does not follow the leader. It never learns an observer's address.
- *
- * <p>Without discovery the client learns nothing, but returns in the same way. Otherwise restarts would gather a fleet at one replica.
+ * <p>The client prefers the leader. But a cell with observers has distant replicas, and only the order of the configured addresses tells which
+ * are near. So there, and without discovery, the client returns to the first configured address that serves, and stays if that is an
+ * observer. It never learns an observer's address. Each move begins with a probe, so no call waits for the new connection.
  */
 final class Members {
     /** A program that ends sooner sends no request for the members. */
-    private static final long FIRST_LOOK_MS = 1_000;
+    private static final long FIRST_POLL_MS = 1_000;
 
     private static final long WAIT_MS = 20_000;
 
@@ -57,18 +56,18 @@ final class Members {
     private final Endpoints endpoints;
     private final Backoff pauses;
     private final Set<Address> probed = new HashSet<>();
+    private final Set<Address> observers = new HashSet<>();
 
     private Set<Address> members = Set.of();
     private @Nullable Response list;
     private volatile Set<String> data = Set.of();
     private String tag = "";
-    private int looksInVain;
-    private Loop.@Nullable Timer nextLook;
+    private int emptyPolls;
+    private Loop.@Nullable Timer timer;
     private boolean isBegun;
     private boolean isOff;
     private boolean isClosed;
     private boolean isTls;
-    private boolean isAtObserver;
 
     /** Null until the client opens a session or sees a change of leader. Until then it stays at the replica that it was given. */
     private @Nullable Address leader;
@@ -78,7 +77,7 @@ final class Members {
         this.loop = failover.loop();
         this.endpoints = failover.endpoints();
         this.settings = settings;
-        this.pauses = new Backoff(FIRST_LOOK_MS, WAIT_MS, random);
+        this.pauses = new Backoff(FIRST_POLL_MS, WAIT_MS, random);
         this.isOff = !settings.followLeader();
         this.isTls = settings.addresses().stream().anyMatch(Address::tls);
     }
@@ -91,7 +90,7 @@ final class Members {
         isBegun = true;
         expectAddresses();
         if (!isOff) {
-            lookAfter(FIRST_LOOK_MS);
+            timer = loop.after(FIRST_POLL_MS, this::poll);
         } else if (endpoints.size() > 1) {
             keepReturning();
         }
@@ -111,8 +110,8 @@ final class Members {
     void close() {
         isOff = true;
         isClosed = true;
-        if (nextLook != null) {
-            nextLook.cancel();
+        if (timer != null) {
+            timer.cancel();
         }
     }
 
@@ -132,106 +131,96 @@ final class Members {
 
     /** A replica has failed or is late, so the client may soon need the members that it has not used yet. */
     void probeAll() {
-        members.forEach(this::probe);
+        members.stream().filter(each -> !endpoints.knows(each)).forEach(this::probe);
     }
 
     void askWhoLeads() {
-        if (!isOff && !isAtObserver) {
+        if (!isOff && !observers.contains(endpoints.current())) {
             failover.start(CellApi.getCell().operation())
                     .future()
                     .onSuccess(answered -> learn(answered.response(), true));
         }
     }
 
-    private void lookAfter(long delayMs) {
-        nextLook = loop.after(delayMs, () -> look(new HashSet<>()));
+    /** This request bypasses {@link Attempts}, so that its failures do not appear in the program's log or metrics. */
+    private void poll() {
+        Address address = endpoints.best(Set.of());
+        long sentNanos = loop.elapsedNanos();
+        list(address, tag, WAIT_MS).onComplete((response, failure) -> {
+            if (isOff) {
+                return;
+            }
+            String before = tag;
+            if (response != null) {
+                endpoints.succeeded(address);
+                tag = read(response).tag();
+                learn(response, leader != null);
+            }
+            boolean hasWaited = response != null && loop.elapsedNanos() - sentNanos >= WAITED_NANOS;
+            emptyPolls = hasWaited || !tag.equals(before) ? 0 : emptyPolls + 1;
+            timer = loop.after(
+                    emptyPolls == 1 ? failover.retries().spreadMs() : pauses.delayMs(emptyPolls), this::poll);
+        });
     }
 
-    /** Goes round the replicas by itself: the failures of this request are not the program's, and do not appear in its log or metrics. */
-    private void look(Set<Address> asked) {
-        Address address = endpoints.best(asked);
-        asked.add(address);
-        long sentNanos = loop.elapsedNanos();
-        ApiCall<?> call = CellApi.listReplicas(tag, WAIT_MS);
-        send(address, call)
+    /** Requests the list of the replicas, and fails unless this address serves it. */
+    private Future<Response> list(Address address, String known, long waitMs) {
+        ApiCall<?> call = CellApi.listReplicas(known, waitMs);
+        return send(address, call)
                 // A cell before version 8 cannot wait, so the pauses decide how often it is asked.
                 .compose(response -> response.status() == METHOD_NOT_ALLOWED
                         ? send(address, CellApi.getCell())
                         : Future.succeededFuture(response))
-                .onComplete((response, failure) -> {
-                    if (isOff) {
-                        return;
+                .transform(result -> {
+                    Verdict verdict = result.failed() ? Verdict.NOT_THE_CELL : verdict(result.result(), call);
+                    if (verdict == Verdict.NOT_THE_CELL || verdict == Verdict.UNCERTAIN) {
+                        failover.blame(address);
                     }
-                    Verdict verdict = response == null ? Verdict.NOT_THE_CELL : verdict(response, call);
-                    if (response != null && verdict == Verdict.DONE) {
-                        String before = tag;
-                        endpoints.succeeded(address);
-                        CellApi.Members reply = read(response);
-                        tag = reply.tag();
-                        learn(response, leader != null);
-                        List<Address> preferred = reply.observerCount() > 0 ? settings.addresses() : List.of();
-                        returnTo(preferred.iterator(), address, reply.observer());
-                        boolean isInVain = tag.equals(before) && loop.elapsedNanos() - sentNanos < WAITED_NANOS;
-                        looksInVain = isInVain ? looksInVain + 1 : 0;
-                        lookAfter(pauses.delayMs(looksInVain));
-                        return;
+                    if (verdict != Verdict.DONE) {
+                        return Future.failedFuture(address + " does not serve");
                     }
-                    boolean hasFailed = verdict == Verdict.NOT_THE_CELL || verdict == Verdict.UNCERTAIN;
-                    if (hasFailed) {
-                        failover.blame(address, sentNanos);
+                    observers.remove(address);
+                    if (read(result.result()).observer()) {
+                        observers.add(address);
                     }
-                    if (hasFailed && endpoints.hasOtherThan(asked)) {
-                        nextLook = loop.after(
-                                asked.size() == 1 ? failover.retries().spreadMs() : 0, () -> look(asked));
-                    } else {
-                        lookAfter(pauses.delayMs(++looksInVain));
-                    }
+                    return Future.succeededFuture(result.result());
                 });
     }
 
     /** Sends nothing while the client is at its first address. */
     private void keepReturning() {
-        nextLook = loop.after(RETURN_PAUSE_MS, () -> {
+        timer = loop.after(RETURN_PAUSE_MS, () -> {
             keepReturning();
-            returnTo(endpoints.beforeCurrent().iterator(), endpoints.best(Set.of()), false);
+            returnTo(endpoints.beforeCurrent().iterator());
         });
     }
 
-    /** Moves to the first address of {@code rest} that serves. If {@code here} is among them, it has just served. */
-    private void returnTo(Iterator<Address> rest, Address here, boolean isObserverHere) {
-        Address first = rest.hasNext() ? rest.next() : null;
+    /** Moves to the first address of {@code preferred} that serves, and from a voter to the leader. */
+    private void returnTo(Iterator<Address> preferred) {
+        Address first = preferred.hasNext() && !isClosed ? preferred.next() : null;
         // One voter is as good as another, and a move costs connections.
-        if (first == null || (members.contains(first) && members.contains(here))) {
-            settle(false);
-        } else if (first.equals(here)) {
-            failover.leave(first, waiting -> false);
-            settle(isObserverHere);
-        } else if (!isClosed) {
-            ApiCall<?> call = CellApi.listReplicas("", 0);
-            send(first, call).onComplete((response, failure) -> {
-                if (response != null && verdict(response, call) == Verdict.DONE) {
-                    failover.leave(first, waiting -> false);
-                    settle(read(response).observer());
-                } else {
-                    returnTo(rest, here, isObserverHere);
-                }
-            });
-        }
-    }
-
-    private void settle(boolean atObserver) {
-        if (isAtObserver != atObserver) {
-            isAtObserver = atObserver;
+        if (first == null || (members.contains(first) && members.contains(endpoints.current()))) {
             followLeader();
+            return;
         }
+        list(first, "", 0).onFailure(failure -> returnTo(preferred)).onSuccess(response -> {
+            if (observers.contains(first) || !endpoints.current().equals(leader)) {
+                failover.leave(first, waiting -> false);
+                followLeader();
+            }
+        });
     }
 
     private void followLeader() {
-        Address preferred = isAtObserver ? null : leader;
-        endpoints.leader(preferred);
-        if (preferred != null) {
-            probe(preferred);
+        if (leader != null && prefers(leader)) {
+            probe(leader);
         }
+    }
+
+    private boolean prefers(Address address) {
+        return address.equals(leader)
+                && !address.equals(endpoints.current())
+                && !observers.contains(endpoints.current());
     }
 
     private static CellApi.Members read(Response response) {
@@ -255,11 +244,8 @@ final class Members {
         members = all;
         expectAddresses();
         endpoints.keepOnly(all);
-        Address leading = byId.get(reply.leader());
-        if (followsLeader && leading != null) {
-            leader = leading;
-            followLeader();
-        }
+        leader = followsLeader ? byId.getOrDefault(reply.leader(), leader) : null;
+        returnTo(reply.observerCount() > 0 ? endpoints.beforeCurrent().iterator() : Collections.emptyIterator());
     }
 
     private void learnData(Set<String> now) {
@@ -294,25 +280,22 @@ final class Members {
         return result[0] != null && settings.isAllowed(result[0]) ? result[0] : null;
     }
 
+    /** Adds the address if this cell responds there, and moves there if it is the leader. */
     private void probe(Address address) {
-        if (isOff || endpoints.knows(address) || !probed.add(address)) {
+        if (isOff || !probed.add(address)) {
             return;
         }
         ApiCall<?> call = CellApi.getCell().stale();
         send(address, call).onComplete((response, failure) -> {
-            if (isOff) {
-                return;
-            }
-            if (response == null || verdict(response, call) != Verdict.DONE || !isThisCell(response)) {
-                loop.after(PROBE_PAUSE_MS, () -> probed.remove(address));
-                return;
-            }
-            probed.remove(address);
-            if (members.contains(address)) {
+            boolean serves = !isOff && response != null && verdict(response, call) == Verdict.DONE;
+            if (serves && (endpoints.knows(address) || (members.contains(address) && isThisCell(response)))) {
+                probed.remove(address);
                 endpoints.add(address);
-                if (address.equals(leader)) {
-                    followLeader();
+                if (prefers(address)) {
+                    failover.leave(address, waiting -> false);
                 }
+            } else if (!isOff) {
+                loop.after(PROBE_PAUSE_MS, () -> probed.remove(address));
             }
         });
     }
