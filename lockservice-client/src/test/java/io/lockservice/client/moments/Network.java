@@ -53,8 +53,8 @@ final class Network implements Transport {
     private final boolean isChannel;
 
     /**
-     * For each key, the last call that the leader has denied without storing that. Earlier attempts get lost, because they could still run.
-     * That limit is in docs/reference/errors.md.
+     * For each key, the last call that the client sent before it received a denial that the leader has not stored. Those attempts get lost,
+     * because they could still run. That limit is in docs/reference/errors.md.
      */
     private final Map<String, Long> deniedBeforeLog = new HashMap<>();
 
@@ -135,7 +135,7 @@ final class Network implements Transport {
         private final Promise<Response> result = Promise.promise();
         private final Queue<Runnable> replies = new ArrayDeque<>();
 
-        /** The client takes such a refusal of its only attempt as final, so a proxy must not execute the request afterwards. */
+        /** The client has been told that this request was not executed, so a proxy must not execute a copy afterwards. */
         private boolean wasTurnedAway;
 
         Trip(Call call, @Nullable Kind kind) {
@@ -228,6 +228,7 @@ final class Network implements Transport {
             String key = call.headers().getOrDefault("Idempotency-Key", "");
             if (!key.isEmpty() && code.equals(ProblemCode.PERMISSION_DENIED.label()) && world.cell.isAnyCaching()) {
                 deniedBeforeLog.put(key, number);
+                result.future().onSuccess(denial -> deniedBeforeLog.put(key, (long) calls));
             }
             boolean isGivenUp = code.equals(ProblemCode.IDEMPOTENCY_MISMATCH.label())
                     && transactionKeys.contains(key)
@@ -259,6 +260,7 @@ final class Network implements Transport {
         }
 
         private void notSent() {
+            wasTurnedAway = true;
             result.tryFail(new NotSentException("no connection", new ConnectException("refused")));
         }
     }
