@@ -293,6 +293,13 @@ digest:
   # after its next start.
   everySlots: 10000
 
+# The graceful shutdown of a replica.
+shutdown:
+  # [0 to 600000] After SIGTERM, a replica takes at most this long to move its clients to the other replicas. It exits at most 2.5 s
+  # later. The default fits the 10 s of `docker stop`. If you raise it, also raise the time after which your service manager kills the
+  # process. With 0, the replica closes all connections at once.
+  drainMs: 7000
+
 # What a replica does when its disk fills up.
 disk:
   # [16777216 to 1099511627776] A disk counts as nearly full if its free space is less than this plus the size of the newest

@@ -18,7 +18,7 @@ USER 730
 WORKDIR /var/lib/lockservice
 VOLUME /var/lib/lockservice
 EXPOSE 7301 7401
-# The replica hands over its leadership when it gets TERM, and ends within five seconds.
+# On TERM, the replica hands over its leadership and its clients, and exits within ten seconds.
 STOPSIGNAL SIGTERM
 # Asks at the addresses where the server really listens, so that this needs no configuration and no second Java. Only the ports of HTTP
 # and ZooKeeper let more than 100 connections wait, and the kernel lists them in any order. ZooKeeper's ports log a warning for each

@@ -42,8 +42,8 @@ spec:
   podManagementPolicy: Parallel
   # With Parallel, Kubernetes' rolling update stops a second pod while one is down. The job in update.yaml replaces the pods instead.
   updateStrategy: {type: OnDelete}
-  # A replica with a new disk is ready shortly before it votes, and clients need a moment to find a new pod.
-  minReadySeconds: 10
+  # A replica with a new disk is ready shortly before it votes, and clients take up to 20 s to return to a new pod.
+  minReadySeconds: 30
   selector:
     matchLabels: {app: {{ $group.name }}}
   template:
@@ -65,7 +65,7 @@ spec:
       # Kubernetes would fill in this older name itself, and restore the account from it after the value is turned off.
       serviceAccount: {{ $name }}-replicas
       {{- end }}
-      # A replica that gets TERM hands over its leadership and ends within five seconds.
+      # On TERM, a replica hands over its leadership and its clients. It exits at most 2.5 s after shutdown.drainMs.
       terminationGracePeriodSeconds: 15
       containers:
         - name: replica

@@ -79,6 +79,6 @@ public final class EmbeddedCell {
 
     /** Stops all replicas. */
     public Future<Void> stop() {
-        return Future.join(replicas.stream().map(ReplicaServer::stop).toList()).mapEmpty();
+        return Future.join(replicas.stream().map(each -> each.stop(0)).toList()).mapEmpty();
     }
 }

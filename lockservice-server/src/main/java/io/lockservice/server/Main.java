@@ -10,6 +10,7 @@ import io.lockservice.server.config.Invocation;
 import io.lockservice.server.logging.LogFormat;
 import io.lockservice.server.recovery.PutBack;
 import io.lockservice.server.storage.Verification;
+import io.lockservice.settings.Setting;
 import io.lockservice.text.ControlCharacters;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -28,6 +29,9 @@ import java.util.stream.Collectors;
 public final class Main {
     private static final String NAME_SERVER = "io.netty.resolver.dns.defaultNameServerFallback";
     private static final long STOP_WITHIN_MS = 4_500;
+
+    /** The time for closing connections and files after the clients have left. */
+    private static final long CLOSE_WITHIN_MS = 2_500;
 
     private Main() {}
 
@@ -56,7 +60,7 @@ public final class Main {
             serve(one, out);
         } else if (invocation instanceof Invocation.Embedded embedded) {
             EmbeddedCell cell = started(() -> EmbeddedCell.start(embedded.config(), embedded.data(), Main::halt));
-            stopOnSignal(cell::stop);
+            stopOnSignal(cell::stop, () -> cell.replicas().forEach(ReplicaServer::stopWaiting), STOP_WITHIN_MS);
             out.print(welcome(embedded, cell));
         }
         out.flush();
@@ -68,10 +72,11 @@ public final class Main {
         }
         // A start can take minutes, and a signal may come meanwhile. It then takes effect after the start.
         CompletableFuture<ReplicaServer> running = new CompletableFuture<>();
-        Hangups.handle(() -> running.join().reload());
+        Signals.handle("HUP", () -> running.join().reload());
         ReplicaServer server =
                 started(() -> ReplicaServer.start(one.config(), one.replicaId(), one.joins(), one.data(), Main::halt));
-        stopOnSignal(server::stop);
+        long drainMs = one.config().settings().get(Setting.SHUTDOWN_DRAIN_MS);
+        stopOnSignal(server::stop, server::stopWaiting, Math.max(STOP_WITHIN_MS, drainMs + CLOSE_WITHIN_MS));
         running.complete(server);
         out.println("replica " + server.id() + " of cell '" + one.config().cell() + "' answers at " + server.url()
                 + (server.dnsPort() < 0 ? "" : ", and DNS on port " + server.dnsPort())
@@ -209,13 +214,19 @@ public final class Main {
         System.exit(status.code());
     }
 
-    private static void stopOnSignal(Supplier<Future<Void>> stop) {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitStop(stop.get()), "stop"));
+    private static void stopOnSignal(Supplier<Future<Void>> stop, Runnable onSecondSignal, long timeoutMs) {
+        Runnable hook = () -> {
+            Future<Void> stopped = stop.get();
+            Signals.handle("TERM", onSecondSignal);
+            Signals.handle("INT", onSecondSignal);
+            awaitStop(stopped, timeoutMs);
+        };
+        Runtime.getRuntime().addShutdownHook(new Thread(hook, "stop"));
     }
 
-    private static void awaitStop(Future<Void> stopped) {
+    private static void awaitStop(Future<Void> stopped, long timeoutMs) {
         try {
-            stopped.toCompletionStage().toCompletableFuture().get(STOP_WITHIN_MS, TimeUnit.MILLISECONDS);
+            stopped.toCompletionStage().toCompletableFuture().get(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException late) {
             System.err.println("did not shut down properly: " + late);
         } catch (InterruptedException again) {

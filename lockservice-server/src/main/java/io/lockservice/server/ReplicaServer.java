@@ -23,6 +23,8 @@ import io.lockservice.server.registry.StatusLog;
 import io.lockservice.server.security.Authenticator;
 import io.lockservice.server.security.Exposure;
 import io.lockservice.server.security.HostNames;
+import io.lockservice.server.sockets.ClientSockets;
+import io.lockservice.server.sockets.Drainable;
 import io.lockservice.server.sockets.FileBudget;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataFile;
@@ -30,6 +32,7 @@ import io.lockservice.server.storage.StoredCellId;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.server.zookeeper.ZooKeeperPort;
 import io.lockservice.server.zookeeper.auth.LoginRules;
+import io.lockservice.settings.Setting;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.net.NetServerOptions;
@@ -42,6 +45,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -58,12 +62,13 @@ public final class ReplicaServer {
     /** What -Xmx256m gives with any garbage collector: the parallel one leaves out up to a ninth. */
     private static final long SMALLEST_HEAP_BYTES = 224L << 20;
 
-    /** How long to wait after handing over leadership, so that the new leader can answer open calls. */
-    private static final long DRAIN_MS = 400;
+    /** A stopping replica first serves this long as before, so that a new leader takes over and proxies see its failed readiness check. */
+    private static final long HAND_OVER_MS = 400;
 
-    /** How many more times a stopping replica waits {@link #DRAIN_MS} for its last checkpoint. The replica serves meanwhile. */
-    private static final int WAITS_FOR_CHECKPOINT = 5;
+    /** How long a stopping replica waits for its last checkpoint. The replica serves meanwhile. */
+    private static final long CHECKPOINT_MS = 2_400;
 
+    private static final long STOP_CHECK_MS = 20;
     private static final long LOOK_FOR_VOTE_MS = 500;
 
     private final int id;
@@ -73,7 +78,9 @@ public final class ReplicaServer {
     private final ReplicaParts parts;
     private final Servers servers;
     private final Authenticator callers;
+    private final long drainMs;
     private final AtomicBoolean stopping = new AtomicBoolean();
+    private volatile boolean mayWait = true;
 
     /** Created without a context, because the context of the replica ends with the bus. */
     private final Promise<Void> stopped = Promise.promise();
@@ -85,7 +92,9 @@ public final class ReplicaServer {
             ReplicaBus bus,
             ReplicaParts parts,
             Servers servers,
-            Authenticator callers) {
+            Authenticator callers,
+            long drainMs) {
+        this.drainMs = drainMs;
         this.id = id;
         this.host = host;
         this.directory = directory;
@@ -98,6 +107,14 @@ public final class ReplicaServer {
     /** The servers for clients, and the checks of their instances. {@code dns} and {@code zooKeeper} are null if the replica has none. */
     private record Servers(
             HttpApi http, @Nullable DnsServer dns, @Nullable ZooKeeperPort zooKeeper, HealthChecks checks) {
+        List<Drainable> connections() {
+            List<Drainable> all = http.connections();
+            if (zooKeeper != null) {
+                all.addAll(zooKeeper.connections());
+            }
+            return all;
+        }
+
         Future<Void> close() {
             Future<Void> dnsClosed = dns == null ? Future.succeededFuture() : dns.close();
             Future<Void> zooKeeperClosed = zooKeeper == null ? Future.succeededFuture() : zooKeeper.close();
@@ -226,7 +243,14 @@ public final class ReplicaServer {
             cleanup.keepOpen();
             boolean isLimited = !member.listen().equals(configured.listen());
             return new ReplicaServer(
-                    member.id(), isLimited ? member.listen() : member.host(), directory, bus, parts, servers, callers);
+                    member.id(),
+                    isLimited ? member.listen() : member.host(),
+                    directory,
+                    bus,
+                    parts,
+                    servers,
+                    callers,
+                    config.settings().get(Setting.SHUTDOWN_DRAIN_MS));
         }
     }
 
@@ -426,14 +450,24 @@ public final class ReplicaServer {
     }
 
     /**
-     * Hands over leadership, gives open calls and a last checkpoint time to finish, and closes everything. Further calls return the same
-     * future.
+     * Shuts down gracefully: hands over leadership, moves the clients to the other replicas, gives a last checkpoint time to finish, and
+     * closes everything. Further calls return the same future.
      */
     public Future<Void> stop() {
+        return stop(drainMs);
+    }
+
+    /** The same, with {@code timeoutMs} for moving the clients. */
+    Future<Void> stop(long timeoutMs) {
         if (stopping.compareAndSet(false, true)) {
-            handOverAndClose().onComplete(stopped);
+            handOverAndClose(timeoutMs).onComplete(stopped);
         }
         return stopped.future();
+    }
+
+    /** From now on, {@link #stop} waits neither for clients nor for a checkpoint. */
+    void stopWaiting() {
+        mayWait = false;
     }
 
     /**
@@ -468,25 +502,36 @@ public final class ReplicaServer {
         execute(() -> parts.driver().leaseOver(session));
     }
 
-    private Future<Void> handOverAndClose() {
-        Promise<Void> drained = Promise.promise();
+    private Future<Void> handOverAndClose(long timeoutMs) {
+        Promise<Void> idle = Promise.promise();
         execute(() -> {
             parts.driver().resign();
             parts.driver().prepareStop();
-            stopDriverLater(WAITS_FOR_CHECKPOINT, drained);
+            long startNanos = System.nanoTime();
+            ClientDrain drain = new ClientDrain(timeoutMs - HAND_OVER_MS);
+            bus.vertx().setPeriodic(HAND_OVER_MS, STOP_CHECK_MS, timer -> {
+                long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+                boolean hasClients =
+                        mayWait && elapsedMs < timeoutMs && hasClientsToMove(drain, elapsedMs - HAND_OVER_MS);
+                if (!hasClients
+                        && !(mayWait
+                                && elapsedMs < CHECKPOINT_MS
+                                && parts.driver().delaysStop())) {
+                    bus.vertx().cancelTimer(timer);
+                    parts.driver().stop();
+                    idle.complete();
+                }
+            });
         });
-        return drained.future().compose(nothingOpen -> close());
+        return idle.future().compose(nothingOpen -> close());
     }
 
-    private void stopDriverLater(int moreWaits, Promise<Void> drained) {
-        bus.vertx().setTimer(DRAIN_MS, late -> {
-            if (moreWaits > 0 && parts.driver().delaysStop()) {
-                stopDriverLater(moreWaits - 1, drained);
-            } else {
-                parts.driver().stop();
-                drained.complete();
-            }
-        });
+    private boolean hasClientsToMove(ClientDrain drain, long elapsedMs) {
+        if (!ClientDrain.canOthersServe(status().cell(), id)) {
+            return false;
+        }
+        ClientSockets.stopAccepting();
+        return !drain.step(servers.connections(), elapsedMs);
     }
 
     private Future<Void> close() {

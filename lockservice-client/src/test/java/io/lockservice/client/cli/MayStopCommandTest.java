@@ -44,6 +44,14 @@ class MayStopCommandTest {
             run(cell, "may-stop 9").failed(2, "not a member");
             run(cell, "may-stop 1 --wait soon").failed(2, "not a duration");
 
+            long startNanos = System.nanoTime();
+            run(cell, "may-stop 3 --settle 3s --wait 2m").succeeded();
+            assertTrue(System.nanoTime() - startNanos >= 3_000_000_000L, "the answer waits for the whole time");
+            Runnable crash = cell.process(3)::destroyForcibly;
+            Ran unsettled = Ran.interrupted(
+                    cell.urls(), "settling", crash, "may-stop", "2", "--settle", "10m", "--timeout", "60");
+            assertEquals(1, unsettled.status(), unsettled::toString);
+
             cell.kill(3);
             Ran no = run(cell, "may-stop 2 --json --timeout 60");
             assertEquals(1, no.status(), no::toString);

@@ -86,11 +86,18 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     private static final String STOPPING_REASON = "this replica is stopping";
 
+    /** The response to the calls that are open when the replica stops. */
+    public static final Problem STOPPING = new Problem(
+            ProblemCode.STOPPING,
+            STOPPING_REASON
+                    + "; ask another one. Retry a write with the same Idempotency-Key, because it may have been executed");
+
     private static final Logger LOG = System.getLogger(ReplicaDriver.class.getName());
 
     private final Vertx vertx;
     private final Context context;
     private final Replica replica;
+    private volatile boolean isStopping;
     private final LogStore store;
     private final PeerLink peers;
     private final CheckpointStorage checkpoints;
@@ -267,7 +274,13 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     /** Begins a checkpoint before a stop, if the next start would otherwise replay a long log. Call on the event loop. */
     public void prepareStop() {
+        isStopping = true;
         addInput(new Input.Stopping());
+    }
+
+    @Override
+    public boolean isStopping() {
+        return isStopping;
     }
 
     /** Whether a stop should wait for a checkpoint, see {@link Replica#delaysStop}. Call on the event loop. */
@@ -305,8 +318,9 @@ public final class ReplicaDriver implements ReplicaCalls {
         return callId;
     }
 
+    /** A client that leaves a stopping replica repeats its call elsewhere, and must find its place in the queue of a lock. */
     private void abandonCall(long callId) {
-        if (openCalls.remove(callId) != null && !stopped) {
+        if (openCalls.remove(callId) != null && !stopped && !isStopping) {
             abandonedCallIds.add(callId);
             scheduleStep();
         }
@@ -855,14 +869,6 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     private Answer stoppedAnswer() {
         ReplicaStatus last = status;
-        return new Answer(
-                new Reply.Failed(new Problem(
-                        ProblemCode.STOPPING,
-                        "this replica is stopping; ask another one. Retry a write with the same Idempotency-Key,"
-                                + " because it may have been executed")),
-                last.revision(),
-                last.epoch(),
-                0,
-                0);
+        return new Answer(new Reply.Failed(STOPPING), last.revision(), last.epoch(), 0, 0);
     }
 }

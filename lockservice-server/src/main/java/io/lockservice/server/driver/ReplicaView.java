@@ -96,6 +96,11 @@ public interface ReplicaView {
         return false;
     }
 
+    /** Whether a graceful shutdown has begun. The replica still serves, but should get no new clients. Any thread. */
+    default boolean isStopping() {
+        return false;
+    }
+
     /** A problem that an operator should look at although the replica serves, or an empty text. Any thread. */
     default String warning() {
         return "";

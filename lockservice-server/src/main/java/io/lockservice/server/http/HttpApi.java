@@ -30,6 +30,7 @@ import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.security.StrictAclsWarning;
 import io.lockservice.server.sockets.ClientSockets;
+import io.lockservice.server.sockets.Drainable;
 import io.lockservice.server.sockets.PortTls;
 import io.lockservice.settings.Settings;
 import io.lockservice.share.Tenant;
@@ -54,6 +55,7 @@ import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -206,6 +208,13 @@ public final class HttpApi {
         return HostPort.url(settings.tls() != null, host, actualPort());
     }
 
+    /** The open channels and HTTP connections, in a new list. */
+    public List<Drainable> connections() {
+        List<Drainable> all = new ArrayList<>(channels.all());
+        all.addAll(connections.all());
+        return all;
+    }
+
     /**
      * Closes the server and all connections. Channels are closed first, so that their clients switch to another
      * replica.
@@ -261,6 +270,7 @@ public final class HttpApi {
         begin(request);
         HttpRequestTransport transport = new HttpRequestTransport(request, connections, bodies);
         Exchange exchange = new Exchange(transport, shared, route);
+        connections.serves(request.connection(), exchange);
         exchange.guard(() -> {
             transport.checkHeaders();
             // This comes first, because another cell would call valid credentials wrong.

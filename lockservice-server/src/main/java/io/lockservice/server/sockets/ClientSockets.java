@@ -2,6 +2,8 @@ package io.lockservice.server.sockets;
 
 import io.lockservice.check.Check;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.IoHandlerFactory;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -11,6 +13,8 @@ import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -28,6 +32,7 @@ public final class ClientSockets {
     /** Takes over the server that this thread is opening. Vert.x has no other way to tell the transport which server that is. */
     private static final ThreadLocal<@Nullable Consumer<ServerBootstrap>> OPENING = new ThreadLocal<>();
 
+    private final Queue<Channel> listeners = new ConcurrentLinkedQueue<>();
     private List<SocketLoop> loops = List.of();
 
     ClientSockets(int loopCount, IoHandlerFactory sockets) {
@@ -56,7 +61,8 @@ public final class ClientSockets {
         ClientSockets clients = ((SocketTransport) replica.owner().transport()).clients();
         boolean onlyHandshakes = clients.loopCount <= 0;
         List<SocketLoop> loops = clients.loops(replica);
-        OPENING.set(server -> server.handler(new PortListener(server.config(), loops, onlyHandshakes, readBytes, tls)));
+        OPENING.set(server -> server.handler(
+                new PortListener(server.config(), loops, onlyHandshakes, readBytes, tls, clients.listeners::add)));
         try {
             Future<T> listening = listen.get();
             // Otherwise the port would serve without TLS.
@@ -65,6 +71,15 @@ public final class ClientSockets {
                     : Future.failedFuture("the port is in use, or the Vert.x on the class path does not fit");
         } finally {
             OPENING.remove();
+        }
+    }
+
+    /** Makes all ports of this replica refuse new connections. Open connections stay. Call it on the replica's loop. */
+    public static void stopAccepting() {
+        ContextInternal replica = (ContextInternal) Check.present(Vertx.currentContext(), "an event loop");
+        Queue<Channel> listeners = ((SocketTransport) replica.owner().transport()).clients().listeners;
+        while (!listeners.isEmpty()) {
+            ChannelFuture unused = listeners.remove().close();
         }
     }
 

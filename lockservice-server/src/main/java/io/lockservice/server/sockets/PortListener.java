@@ -24,6 +24,7 @@ final class PortListener extends ChannelInboundHandlerAdapter {
     private final int readBytes;
     private final @Nullable PortTls tls;
     private final Semaphore handshakes;
+    private final Consumer<Channel> listening;
     private int next;
 
     PortListener(
@@ -31,13 +32,20 @@ final class PortListener extends ChannelInboundHandlerAdapter {
             List<SocketLoop> loops,
             boolean onlyHandshakes,
             int readBytes,
-            @Nullable PortTls tls) {
+            @Nullable PortTls tls,
+            Consumer<Channel> listening) {
+        this.listening = listening;
         this.server = server;
         this.loops = loops;
         this.onlyHandshakes = onlyHandshakes;
         this.readBytes = readBytes;
         this.tls = tls;
         this.handshakes = new Semaphore(tls == null ? 0 : tls.mostHandshakes());
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext listener) {
+        listening.accept(listener.channel());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.lockservice.check.Check;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
 import io.lockservice.server.sockets.ClientSockets;
+import io.lockservice.server.sockets.Drainable;
 import io.lockservice.server.zookeeper.RequestPipeline.PendingRequest;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
 import io.lockservice.server.zookeeper.wire.Disconnect;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * One TCP connection. It cuts the bytes into frames, and ends when one of its parts says so. It takes the memory for a frame from the
  * tenant's share as the bytes arrive, and stops reading while there is none.
  */
-final class ClientConnection {
+final class ClientConnection implements Drainable {
     private static final Logger LOG = System.getLogger(ZooKeeperPort.class.getName());
     private static final int MOST_FIRST_BYTES = 256;
     private static final long FIRST_FRAME_NANOS = 10_000_000_000L;
@@ -424,5 +425,11 @@ final class ClientConnection {
         netty().flush();
         netty().pipeline().firstContext().close().addListener(closed -> {});
         server.closed(this, session);
+    }
+
+    @Override
+    public boolean drain() {
+        close(ZooKeeperPort.STOPPING);
+        return false;
     }
 }

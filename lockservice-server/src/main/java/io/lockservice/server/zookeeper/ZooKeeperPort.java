@@ -11,6 +11,7 @@ import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.security.AuditDescription;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.sockets.ClientSockets;
+import io.lockservice.server.sockets.Drainable;
 import io.lockservice.server.sockets.PortTls;
 import io.lockservice.server.zookeeper.auth.LoginRules;
 import io.lockservice.server.zookeeper.wire.Disconnect;
@@ -44,6 +45,9 @@ import org.jspecify.annotations.Nullable;
 /** Accepts the connections of ZooKeeper clients. Threading: {@link #close} and {@link #actualPort} on any thread, all else on the replica's event loop. */
 public final class ZooKeeperPort {
     private static final Logger LOG = System.getLogger(ZooKeeperPort.class.getName());
+
+    static final Disconnect STOPPING =
+            new Disconnect(Reason.STOPPING, "this replica stops; the session goes on at another one");
 
     private static final long SWEEP_MS = 500;
 
@@ -283,12 +287,17 @@ public final class ZooKeeperPort {
         return servers.get(0).actualPort();
     }
 
+    /** The open connections. */
+    public List<Drainable> connections() {
+        return List.copyOf(connections);
+    }
+
     /** Closes the port and all connections. Their sessions go on at other replicas. */
     public Future<Void> close() {
         Promise<Void> closed = Promise.promise();
         context.runOnContext(here -> {
             stopWaiting.run();
-            closeAll(new Disconnect(Reason.STOPPING, "this replica stops; the session goes on at another one"));
+            closeAll(STOPPING);
             port.log().endPeriods(true);
             Future.join(servers.stream().map(NetServer::close).toList())
                     .<Void>mapEmpty()

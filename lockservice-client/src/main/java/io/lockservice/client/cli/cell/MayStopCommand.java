@@ -46,13 +46,22 @@ public final class MayStopCommand extends CellCommand {
             description = "asks again for this long until the answer is yes; default: 0")
     private double waitSeconds;
 
+    @Option(
+            names = "--settle",
+            paramLabel = "DURATION",
+            description =
+                    "says yes only after the answer has been yes for this long, so that a restarted replica gets its clients back; default: 0")
+    private double settleSeconds;
+
     public MayStopCommand(Shell shell) {
         super(shell);
     }
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
+        long settleMs = Durations.ms("--settle", settleSeconds, 0, LONGEST_WAIT_SECONDS);
         long endMs = nowMs(client) + Durations.ms("--wait", waitSeconds, 0, LONGEST_WAIT_SECONDS);
+        long settledMs = nowMs(client) + settleMs;
         String said = "";
         while (true) {
             String risk;
@@ -62,13 +71,15 @@ public final class MayStopCommand extends CellCommand {
                 if (ExitStatus.of(failure) != ExitStatus.UNREACHABLE || nowMs(client) >= endMs) {
                     throw failure;
                 }
+                settledMs = nowMs(client) + settleMs;
                 said = sayOnce(said, "no replica answers");
                 continue;
             }
-            if (risk.isEmpty() || nowMs(client) >= endMs) {
+            if (nowMs(client) >= (risk.isEmpty() ? settledMs : endMs)) {
                 return answer(risk);
             }
-            said = sayOnce(said, risk);
+            settledMs = risk.isEmpty() ? settledMs : nowMs(client) + settleMs;
+            said = sayOnce(said, risk.isEmpty() ? "the cell is settling" : risk);
         }
     }
 

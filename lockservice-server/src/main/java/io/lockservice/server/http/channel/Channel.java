@@ -10,6 +10,7 @@ import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
 import io.lockservice.server.http.transport.RequestTransport;
+import io.lockservice.server.sockets.Drainable;
 import io.lockservice.text.JsonString;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the event loop of the connection.
  */
-final class Channel implements WebSocketConnection.Listener {
+final class Channel implements WebSocketConnection.Listener, Drainable {
     private static final System.Logger LOG = System.getLogger(Channel.class.getName());
 
     /** If the request for a new session has waited this long for its turn, this replica hardly keeps up with those that it has. */
@@ -62,6 +63,7 @@ final class Channel implements WebSocketConnection.Listener {
     private final Caller caller;
 
     private final long orderingKey;
+    private final boolean acceptsDrain;
     private final Runnable ended;
     private final WebSocketConnection connection;
     private final SendWindow replies;
@@ -83,9 +85,11 @@ final class Channel implements WebSocketConnection.Listener {
      * A channel over {@code socket}, which has just been opened.
      *
      * @param caller who makes all requests on the channel
+     * @param acceptsDrain whether the client understands the message {@code drain}
      * @param ended runs when the connection is closed
      */
-    Channel(Channels all, ServerWebSocket socket, Caller caller, Runnable ended) {
+    Channel(Channels all, ServerWebSocket socket, Caller caller, boolean acceptsDrain, Runnable ended) {
+        this.acceptsDrain = acceptsDrain;
         this.all = all;
         this.settings = all.settings();
         this.caller = caller;
@@ -375,6 +379,16 @@ final class Channel implements WebSocketConnection.Listener {
             each.remove();
         }
         late.forEach(body -> body.refuse(RequestTransport.late(all.bodyTimeoutMs())));
+    }
+
+    @Override
+    public boolean drain() {
+        if (acceptsDrain) {
+            send("{\"drain\":true}");
+        } else {
+            stop();
+        }
+        return acceptsDrain;
     }
 
     /** Closes the channel because the replica is stopping. */

@@ -4,6 +4,7 @@ import io.lockservice.server.admission.Caller;
 import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.exchange.ServerContext;
+import io.lockservice.server.sockets.Drainable;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.ServerWebSocket;
@@ -59,10 +60,10 @@ public final class Channels {
     }
 
     /** Starts a channel for all requests of {@code caller}. {@code ended} runs once its connection is closed. */
-    public void opened(ServerWebSocket socket, Caller caller, Runnable ended) {
+    public void opened(ServerWebSocket socket, Caller caller, boolean acceptsDrain, Runnable ended) {
         Channel channel;
         try {
-            channel = new Channel(this, socket, caller, ended);
+            channel = new Channel(this, socket, caller, acceptsDrain, ended);
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.ERROR, "could not open a channel", e);
             socket.closeHandler(closed -> ended.run()).close((short) CloseCode.INTERNAL);
@@ -81,6 +82,11 @@ public final class Channels {
         if (open.remove(channel)) {
             metrics.channelClosed();
         }
+    }
+
+    /** The open channels. */
+    public List<Drainable> all() {
+        return List.copyOf(open);
     }
 
     /** Checks all channels for timeouts. Call this about once a second. */

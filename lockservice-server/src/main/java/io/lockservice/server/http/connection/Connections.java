@@ -4,7 +4,9 @@ import io.lockservice.check.Check;
 import io.lockservice.server.admission.Admission;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
+import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.security.Identity;
+import io.lockservice.server.sockets.Drainable;
 import io.lockservice.share.FairLimiter;
 import io.lockservice.share.Tenant;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
@@ -37,6 +39,9 @@ public final class Connections {
 
     /** One sweep closes no more idle connections than this, because each takes a system call. */
     private static final int CLOSED_AT_ONCE = 1_000;
+
+    /** A request that has taken this long is a long poll or a stream, and a graceful shutdown does not wait for its response. */
+    private static final long LONG_REQUEST_NANOS = 500 * NANOS_PER_MS;
 
     /** Connections that have not said who calls are one tenant, so that silent ones leave room for those with credentials. */
     private static final Tenant UNIDENTIFIED = new Tenant(Tenant.Kind.CONNECTION, "without a request");
@@ -91,7 +96,7 @@ public final class Connections {
             reads.maxMessagesPerRead(READS_AT_ONCE);
         }
         RequestDecoder decoder = RequestDecoder.install(connection, limits, caller.share(Limit.HEAD_BYTES));
-        open.put(connection, new Use(decoder, caller, place, nanoClock.getAsLong()));
+        open.put(connection, new Use(connection, decoder, caller, place, nanoClock.getAsLong()));
         connection.closeHandler(closed -> closed(connection));
     }
 
@@ -194,12 +199,28 @@ public final class Connections {
         }
     }
 
+    /** {@code exchange} handles the request that has just begun. */
+    public void serves(HttpConnection connection, Exchange exchange) {
+        @Nullable Use use = open.get(connection);
+        if (use != null) {
+            use.exchange = exchange;
+            use.requestNanos = nanoClock.getAsLong();
+        }
+    }
+
+    /** The open connections. */
+    public List<Drainable> all() {
+        return List.copyOf(open.values());
+    }
+
     /** The reply to a request has been sent, or the request has ended without one. */
     public void end(HttpConnection connection) {
         @Nullable Use use = open.get(connection);
         if (use != null) {
             use.inFlight--;
+            use.exchange = null;
             use.idleSinceNanos = nanoClock.getAsLong();
+            use.closeIfDrained();
         }
         if (spare.remove(connection)) {
             spare.add(connection);
@@ -215,6 +236,8 @@ public final class Connections {
                 .limit(CLOSED_AT_ONCE)
                 .toList();
         idle.forEach(HttpConnection::close);
+        // The request of a drained connection may have turned out to be a long poll.
+        open.values().stream().filter(each -> each.isDrained).toList().forEach(Use::drain);
     }
 
     private boolean isIdle(Use use, long now) {
@@ -224,7 +247,8 @@ public final class Connections {
                         || (use.certified != null && !use.certified.hasValidCredentials()));
     }
 
-    private static final class Use {
+    private final class Use implements Drainable {
+        private final HttpConnection connection;
         private final RequestDecoder decoder;
         private final Caller caller;
         private @Nullable Caller certified;
@@ -233,12 +257,34 @@ public final class Connections {
         private int inFlight;
         private boolean ending;
         private long requests;
+        private @Nullable Exchange exchange;
+        private long requestNanos;
+        private boolean isDrained;
 
-        Use(RequestDecoder decoder, Caller caller, FairLimiter.Part place, long now) {
+        Use(HttpConnection connection, RequestDecoder decoder, Caller caller, FairLimiter.Part place, long now) {
+            this.connection = connection;
             this.caller = caller;
             this.place = place;
             this.decoder = decoder;
             idleSinceNanos = now;
+        }
+
+        /** A new connection may first send its request, because its client would not know whether that was executed. */
+        @Override
+        public boolean drain() {
+            isDrained = true;
+            if (exchange != null) {
+                exchange.closeAfterReply(nanoClock.getAsLong() - requestNanos >= LONG_REQUEST_NANOS);
+            }
+            closeIfDrained();
+            return false;
+        }
+
+        void closeIfDrained() {
+            if (isDrained && inFlight == 0 && requests > 0 && !ending) {
+                ending = true;
+                connection.close();
+            }
         }
     }
 }

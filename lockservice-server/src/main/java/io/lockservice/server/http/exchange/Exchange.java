@@ -16,6 +16,7 @@ import io.lockservice.api.codec.ReplySize;
 import io.lockservice.replica.Input;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.ReplyQueue;
+import io.lockservice.server.driver.ReplicaDriver;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.request.Accept;
@@ -727,6 +728,17 @@ public final class Exchange {
                 request == null ? problem : RefusalAdvice.fitted(problem, request, session(), !isInFilesView());
         if (wait == null || !wait.endLongReply(fitted)) {
             replies.problem(answer, withStaleRead(fitted));
+        }
+    }
+
+    /** Tells the client that the connection closes because the replica is stopping. If {@code endsWait}, a waiting request fails now. */
+    public void closeAfterReply(boolean endsWait) {
+        if (wait != null && !wait.isStream() && !transport.isOver()) {
+            header("Connection", "close");
+        }
+        if (wait != null && endsWait) {
+            InFlightRequest ended = wait;
+            guard(() -> ended.refuse(ReplicaDriver.STOPPING));
         }
     }
 

@@ -138,7 +138,7 @@ final class InFlightRequest {
         refuse(writes ? CREDENTIALS_ENDED_IN_WRITE : CREDENTIALS_ENDED);
     }
 
-    private void refuse(Problem problem) {
+    void refuse(Problem problem) {
         if (isRefused || forgetIfOver()) {
             return;
         }

@@ -20,6 +20,7 @@ public record ChannelResource(Channels channels) {
     private static final String PROTOCOL_HEADER = "Sec-WebSocket-Protocol";
     private static final String VERSION_HEADER = "Sec-WebSocket-Version";
     private static final String KEY_HEADER = "Sec-WebSocket-Key";
+    private static final String NOTICES_HEADER = "Lockservice-Notices";
     private static final String VERSION = "13";
 
     /** 16 bytes in Base64. */
@@ -35,10 +36,12 @@ public record ChannelResource(Channels channels) {
             checkUpgrade(exchange);
             exchange.checkOrigin();
             checkHandshake(exchange);
+            boolean acceptsDrain = lists(exchange.header(NOTICES_HEADER), "drain");
             // If this fails, Vert.x has already replied or the client has disconnected.
             connection
                     .toWebSocket()
-                    .onSuccess(socket -> channels.opened(socket, exchange.caller(), connection.becameChannel()));
+                    .onSuccess(socket ->
+                            channels.opened(socket, exchange.caller(), acceptsDrain, connection.becameChannel()));
         });
     }
 

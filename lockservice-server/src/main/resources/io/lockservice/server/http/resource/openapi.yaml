@@ -1912,6 +1912,10 @@ paths:
           required: true
           description: 16 random bytes in Base64
           schema: {type: string, pattern: '^[A-Za-z0-9+/]{22}==$'}
+        - name: Lockservice-Notices
+          in: header
+          description: 'With `drain`, a replica that shuts down sends `{"drain":true}` and lets the client close the channel.'
+          schema: {type: string}
       responses:
         '101':
           description: The channel is open.
@@ -1944,7 +1948,7 @@ paths:
       security: []
       responses:
         '200':
-          description: The replica knows a serving leader, that leader hears it, and it has caught up.
+          description: The replica knows a serving leader, that leader hears it, it has caught up, and it is not shutting down.
           headers:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}

@@ -17,13 +17,14 @@ public record HealthResource(ReplicaView replica) {
 
     public void ready(Exchange exchange) {
         ReplicaStatus status = replica.status();
-        if (!status.ready()) {
+        boolean isReady = status.ready() && !replica.isStopping();
+        if (!isReady) {
             exchange.header("Retry-After", "1");
         }
-        exchange.sendJson(status.ready() ? 200 : 503, json -> {
-            json.writeBooleanField("ready", status.ready());
-            if (!status.ready()) {
-                json.writeStringField("reason", status.notReadyReason());
+        exchange.sendJson(isReady ? 200 : 503, json -> {
+            json.writeBooleanField("ready", isReady);
+            if (!isReady) {
+                json.writeStringField("reason", status.ready() ? "this replica is stopping" : status.notReadyReason());
             }
             json.writeStringField("role", status.role());
             String warning = replica.warning();

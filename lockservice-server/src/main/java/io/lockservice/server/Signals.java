@@ -8,16 +8,16 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 
 /**
- * Handles the signal HUP, which would otherwise end the process. Java's only means is {@code sun.misc.Signal}. The JDK
+ * Handles signals. Java's only means is {@code sun.misc.Signal}. The JDK
  * exports that class, but the compiler warns of each use and the warning cannot be suppressed. So this uses reflection.
  */
-final class Hangups {
-    private static final Logger LOG = System.getLogger(Hangups.class.getName());
+final class Signals {
+    private static final Logger LOG = System.getLogger(Signals.class.getName());
 
-    private Hangups() {}
+    private Signals() {}
 
-    /** Runs {@code action} for each signal, on a thread of its own. Does nothing on a system without the signal. */
-    static void handle(Runnable action) {
+    /** Runs {@code action} for each signal with this name, on a thread of its own. Does nothing on a system without the signal. */
+    static void handle(String name, Runnable action) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
@@ -27,11 +27,11 @@ final class Hangups {
             signal.getMethod("handle", signal, handler)
                     .invoke(
                             null,
-                            signal.getConstructor(String.class).newInstance("HUP"),
+                            signal.getConstructor(String.class).newInstance(name),
                             MethodHandleProxies.asInterfaceInstance(
                                     handler, MethodHandles.dropArguments(run, 0, signal)));
         } catch (ReflectiveOperationException unavailable) {
-            LOG.log(Level.DEBUG, "this system has no signal HUP", unavailable);
+            LOG.log(Level.DEBUG, "this system has no signal " + name, unavailable);
         }
     }
 }
