@@ -25,7 +25,7 @@ type attempt struct {
 	isKeepAlive, isStale bool
 	cancel               context.CancelFunc
 	isSent               atomic.Bool
-	// isNeedless says that another attempt has brought the answer.
+	// isNeedless says that another attempt has brought the answer, or has replaced this attempt.
 	isNeedless atomic.Bool
 	// A probe waits for a connection that is being opened, even if an older connection exists.
 	isProbe bool
@@ -45,6 +45,14 @@ func (a *attempt) delay() time.Duration {
 		return since(a.started) - a.hold
 	}
 	return shorter(since(a.started)-a.hold, since(a.progress()))
+}
+
+// cancelIfDraining ends an attempt whose call has moved, so that the replica need not wait for it to shut down.
+func (a *attempt) cancelIfDraining() {
+	if carrier := a.channel.Load(); carrier != nil && carrier.isDraining.Load() {
+		a.isNeedless.Store(true)
+		a.cancel()
+	}
 }
 
 func (a *attempt) isHTTPAtProxy() bool {

@@ -152,7 +152,9 @@ func (k *call) run(ctx context.Context) (*Response, error) {
 		case <-left.done:
 			timer.Stop()
 			if k.asks && k.retry == nil && left.follows(k.open[len(k.open)-1]) {
+				moved := k.open[len(k.open)-1]
 				k.send(left.next, false)
+				moved.cancelIfDraining()
 			}
 			left = left.later
 		case a := <-k.ended:
@@ -204,7 +206,7 @@ func (k *call) ask() {
 			return
 		}
 	}
-	k.send(k.nextReplica(), false)
+	k.send(k.nextReplica(), k.at != nil)
 }
 
 // check lets a late call wait for the detector. It repeats by itself only if it is overdue at a replica that responds
@@ -313,13 +315,13 @@ func (k *call) isFinal(a *attempt) bool {
 	pause, isRejected := time.Duration(0), false
 	if a.response != nil {
 		k.last = a.err
-	} else if !a.isTimedOut() {
+	} else if !a.isTimedOut() && !a.isNeedless.Load() {
 		// A timeout tells less than any other failure, and must not look like the end of the caller's context.
 		k.last = fmt.Errorf("%s: %w", a.replica.address, a.err)
 	}
 	switch {
 	case a.response == nil:
-		if k.mayBeDone = k.mayBeDone || k.isWrite && a.isSent.Load(); a.isTimedOut() && len(k.open) > 0 {
+		if k.mayBeDone = k.mayBeDone || k.isWrite && a.isSent.Load(); (a.isTimedOut() || a.isNeedless.Load()) && len(k.open) > 0 {
 			// That is no news, so it changes no plan.
 			return false
 		}

@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -61,6 +62,7 @@ type message struct {
 	More    bool              `json:"more,omitempty"`
 	Cancel  int64             `json:"cancel,omitempty"`
 	Credit  int               `json:"credit,omitempty"`
+	Drain   bool              `json:"drain,omitempty"`
 	Hello   *channelLimits    `json:"hello,omitempty"`
 }
 
@@ -107,6 +109,9 @@ type channel struct {
 	heard   instant
 	onThin  func()
 	close   context.CancelFunc
+	// onDrain runs in its own goroutine when the replica asks the client to leave.
+	onDrain    func(*channel)
+	isDraining atomic.Bool
 
 	mutex   sync.Mutex
 	idle    *time.Timer
@@ -224,7 +229,9 @@ func (c *channel) read() {
 		if m, err = parse(text); err != nil {
 			break
 		}
-		c.take(m, len(text))
+		if c.take(m, len(text)); m.Drain && !c.isDraining.Swap(true) {
+			go c.onDrain(c)
+		}
 	}
 	c.retire()
 	c.mutex.Lock()

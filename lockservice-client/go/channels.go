@@ -26,6 +26,7 @@ const (
 // channels opens the channel to one address when an attempt needs it, and replaces it when it is silent.
 type channels struct {
 	dialer  *dialer
+	onDrain func(*channel)
 	wasThin instant
 
 	mutex   sync.Mutex
@@ -148,12 +149,16 @@ func (s *channels) stopWaiting(r *race, isNeedless bool) {
 	}
 }
 
+// latest returns the channel that was opened last, if any.
+func (s *channels) latest() *channel {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.current
+}
+
 // sendClose lets the channel end in an orderly way, even if the program exits right after it has closed the client.
 func (s *channels) sendClose() {
-	s.mutex.Lock()
-	current := s.current
-	s.mutex.Unlock()
-	if current != nil {
+	if current := s.latest(); current != nil {
 		current.socket.sendClose()
 	}
 }
@@ -228,7 +233,7 @@ func (s *channels) connect(r *race, o *opening, token string) (_ *channel, httpF
 		conn.SetReadDeadline(time.Time{})
 		if json.Unmarshal(text, &greeting) == nil && greeting.Hello != nil && !isSettled.Swap(true) {
 			opened := &channel{socket: socket, limits: *greeting.Hello, token: token, timeout: cell.options.Timeout, close: end}
-			opened.onThin = s.wasThin.stamp
+			opened.onThin, opened.onDrain = s.wasThin.stamp, s.onDrain
 			opened.start()
 			return opened, 0, nil
 		}

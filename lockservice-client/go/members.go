@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -27,6 +28,8 @@ type members struct {
 	// following ends with the client's calls, or when the program has dropped the client without Close.
 	following     context.Context
 	stopFollowing context.CancelFunc
+	// spreads says that the client chooses among the voters, instead of using the order of the given addresses.
+	spreads atomic.Bool
 
 	mutex sync.Mutex
 	// usable begins with the given addresses.
@@ -85,16 +88,16 @@ func (m *members) follow() {
 		}
 		return
 	}
-	first, order := Request{Method: "GET", Path: "/v1/cell/replicas"}, newSpreader()
+	first, order := Request{Method: "GET", Path: "/v1/cell/replicas"}, &spreader{nearest: time.Second}
 	for r, pause := first, membersPause; sleep(m.following, pause); {
 		list, err := decode[memberList](m.cell.do(m.following, r))
 		switch r = first; {
 		case err == nil:
 			m.update(list)
-			if list.ObserverCount > 0 {
-				m.goBack()
-			} else {
+			if m.spreads.Store(list.ObserverCount == 0); m.spreads.Load() {
 				m.spread(order)
+			} else {
+				m.goBack()
 			}
 			r.Path += "?known=" + escape(list.Tag)
 			r.Wait, r.isPoll, pause = membersPoll, true, 100*time.Millisecond
@@ -119,22 +122,67 @@ func (m *members) goBack() {
 // spread moves to the first near voter in this client's own order. A move costs a handshake, so it spares a slow cell.
 func (m *members) spread(order *spreader) {
 	current := m.cell.current.Load()
-	for _, each := range order.preferredTo(current, m.from(nil)) {
+	for _, each := range inOwnOrder(m.from(nil)) {
+		isPreferred := each.rank < current.rank && each.seemedFar.Load() < chances
 		// A client that was given a proxy does not trade it for a replica, or the other way round.
 		isWorthIt := m.lists(each) == m.lists(current) && m.cell.detector.responseTime() < late
-		if isWorthIt && order.isNear(m.following, each, current) && m.moveTo(each) {
+		if isPreferred && isWorthIt && order.isNear(m.following, each, current) && m.moveTo(each) {
 			return
 		}
 	}
 }
 
-// moveTo lets new calls begin at this replica, if it serves.
+// moveTo lets new calls begin at this replica, if it serves. The old channel closes when its calls have ended.
 func (m *members) moveTo(at *replica) bool {
-	_, err := m.cell.do(m.following, Request{Method: "GET", Path: "/v1/cell/replicas", at: at})
-	if err == nil {
-		m.cell.leave(at, func(*attempt) bool { return false })
+	if !m.serves(at) {
+		return false
 	}
+	old := m.cell.current.Load()
+	if m.cell.leave(at, func(*attempt) bool { return false }); old != at {
+		old.channels.latest().retire()
+	}
+	return true
+}
+
+// serves opens a connection to this replica, if there is none, and tries it.
+func (m *members) serves(at *replica) bool {
+	_, err := m.cell.do(m.cell.serving, Request{Method: "GET", Path: "/v1/cell/replicas", at: at})
 	return err == nil
+}
+
+// leaveDraining moves the calls off the channel of a replica that shuts down, once another connection serves.
+func (m *members) leaveDraining(from *replica, old *channel) {
+	next := m.cell.current.Load()
+	if next.channels.latest() == old {
+		isChecking := m.checkNew()
+		if next = m.successorOf(from); next == nil && isChecking && sleep(m.cell.serving, late) {
+			next = m.successorOf(from)
+		}
+	}
+	if next == nil {
+		// The sooner the replica has stopped, the sooner it is back.
+		old.close()
+		return
+	}
+	m.cell.leave(next, func(a *attempt) bool { return a.wait > 0 && a.channel.Load() == old })
+	old.retire()
+}
+
+// successorOf returns the first other address that serves. Last it tries a new connection, in case from is a proxy.
+func (m *members) successorOf(from *replica) *replica {
+	order := m.from(nil)
+	if m.spreads.Load() {
+		inOwnOrder(order)
+	}
+	for _, each := range order {
+		if each != from && m.serves(each) {
+			return each
+		}
+	}
+	if from.reconnect(true); m.serves(from) {
+		return from
+	}
+	return nil
 }
 
 // lists says whether the cell names this address, which is then that of one replica.
@@ -181,8 +229,8 @@ func (m *members) update(list memberList) {
 	m.cell.own.searchAt(kept)
 }
 
-// checkNew asks each new address for its cell, in the background.
-func (m *members) checkNew() {
+// checkNew asks each new address for its cell, in the background. It returns whether any check is in progress.
+func (m *members) checkNew() bool {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	for address := range m.listed {
@@ -191,6 +239,7 @@ func (m *members) checkNew() {
 			go m.check(address)
 		}
 	}
+	return len(m.isInCheck) > 0
 }
 
 func (m *members) check(address string) {

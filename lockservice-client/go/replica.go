@@ -2,11 +2,13 @@ package lockservice
 
 import (
 	"context"
+	"encoding/binary"
 	"io"
 	"net"
 	"net/http"
 	"net/http/httptrace"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -23,11 +25,15 @@ type replica struct {
 	dials     turns
 	// heard is when it has last served a call other than a stale read.
 	heard instant
+	// rank is its place in this client's own order of the voters. seemedFar counts the latest measurements in a row.
+	rank      uint32
+	seemedFar atomic.Int32
 }
 
 func newReplica(c *cell, address string) *replica {
 	r := &replica{cell: c, address: address, dialer: newDialer(c, address), dials: make(turns, mostAtOnce)}
-	r.channels = &channels{dialer: r.dialer}
+	r.channels = &channels{dialer: r.dialer, onDrain: func(old *channel) { c.members.leaveDraining(r, old) }}
+	r.rank = binary.BigEndian.Uint32(randomBytes(4))
 	r.transport = &http.Transport{
 		DialContext:         r.dial,
 		DialTLSContext:      r.dial,

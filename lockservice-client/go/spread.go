@@ -2,7 +2,6 @@ package lockservice
 
 import (
 	"context"
-	"encoding/binary"
 	"sort"
 	"time"
 )
@@ -14,34 +13,17 @@ const (
 	chances = 3
 )
 
-// A spreader gives each client its own order of the voters, so that a fleet does not fill its first address. Only the
-// goroutine that follows the members uses it.
+// inOwnOrder sorts the replicas in this client's own random order, so that a fleet does not fill its first address.
+// Those that seemed far come last.
+func inOwnOrder(replicas []*replica) []*replica {
+	key := func(of *replica) int64 { return int64(of.seemedFar.Load())<<32 + int64(of.rank) }
+	sort.Slice(replicas, func(a, b int) bool { return key(replicas[a]) < key(replicas[b]) })
+	return replicas
+}
+
+// A spreader measures which voters are near. Only the goroutine that follows the members uses it.
 type spreader struct {
-	ranks     map[string]uint32
-	seemedFar map[string]int
-	nearest   time.Duration
-}
-
-func newSpreader() *spreader {
-	return &spreader{ranks: map[string]uint32{}, seemedFar: map[string]int{}, nearest: time.Second}
-}
-
-func (s *spreader) rank(of *replica) uint32 {
-	if s.ranks[of.address] == 0 {
-		s.ranks[of.address] = binary.BigEndian.Uint32(randomBytes(4))
-	}
-	return s.ranks[of.address]
-}
-
-// preferredTo returns those that come before the current one in this client's order.
-func (s *spreader) preferredTo(current *replica, equals []*replica) (preferred []*replica) {
-	for _, each := range equals {
-		if s.rank(each) < s.rank(current) && s.seemedFar[each.address] < chances {
-			preferred = append(preferred, each)
-		}
-	}
-	sort.Slice(preferred, func(a, b int) bool { return s.rank(preferred[a]) < s.rank(preferred[b]) })
-	return preferred
+	nearest time.Duration
 }
 
 func (s *spreader) isNear(ctx context.Context, other, current *replica) bool {
@@ -52,10 +34,12 @@ func (s *spreader) isNear(ctx context.Context, other, current *replica) bool {
 	if err != nil {
 		return false
 	}
-	if s.seemedFar[other.address]++; distance <= s.nearest+equallyNear {
-		s.seemedFar[other.address] = 0
+	if distance > s.nearest+equallyNear {
+		other.seemedFar.Add(1)
+		return false
 	}
-	return s.seemedFar[other.address] == 0
+	other.seemedFar.Store(0)
+	return true
 }
 
 // measure makes no handshake. The kernel answers, so the replica's load does not count.

@@ -54,7 +54,7 @@ func upgrade(conn net.Conn, at url.URL, token string) (_ *webSocket, status int)
 	at.Path = "/v1/channel"
 	request := &http.Request{URL: &at, Header: http.Header{
 		"Connection": {"Upgrade"}, "Upgrade": {"websocket"}, "Sec-WebSocket-Version": {"13"},
-		"Sec-WebSocket-Protocol": {"lockservice.v1"}, "Sec-WebSocket-Key": {key},
+		"Sec-WebSocket-Protocol": {"lockservice.v1"}, "Sec-WebSocket-Key": {key}, "Lockservice-Notices": {"drain"},
 	}}
 	if token != "" {
 		request.Header.Set("Authorization", "Bearer "+token)

@@ -40,6 +40,13 @@ class Attempt {
         return Math.min(this.elapsed() - this.holdMs, this.isKeepAlive ? Infinity : this.sinceProgress());
     }
 
+    /** Ends an attempt whose call has moved, so that the replica need not wait for it to shut down. */
+    cancelIfDraining() {
+        if (!this.channel?.isDraining) return;
+        this.isTimedOut = true;
+        this.withdraw(true);
+    }
+
     /** Whether this attempt went to the same address as the other, and on its channel or after it. @param {Attempt} other */
     sharesConnection({ replica, sentMs, channel }) {
         return (

@@ -116,8 +116,10 @@ class Call {
         while (this.leftMs() > 0 && (this.#asks || this.#open.length > 0) && !signal?.aborted) {
             const latest = this.#open.at(-1);
             const departure = this.#departures.splice(0).find(({ follows }) => latest && follows(latest));
-            if (this.#asks && !this.#retry && departure) this.#send(departure.next);
-            else if (this.#asks && this.#nowMs() >= this.#dueMs) this.#ask();
+            if (this.#asks && !this.#retry && departure) {
+                this.#send(departure.next);
+                latest?.cancelIfDraining();
+            } else if (this.#asks && this.#nowMs() >= this.#dueMs) this.#ask();
             const untilMs = this.#asks ? Math.min(this.#dueMs, this.#deadlineMs) : this.#deadlineMs;
             await pause(Math.min(untilMs - this.#nowMs(), this.leftMs()), [signal, this.#woken.signal], isBackground);
             // After code that has blocked the event loop, timers run before the replies that have come meanwhile.
@@ -143,7 +145,7 @@ class Call {
         this.#dueMs = nowMs + CHECK_MS;
         // The replicas may have been replaced.
         if (this.#askedInRound.size > 0) this.#checks.push(...members.checkNew());
-        if (!retry) return this.#open.length > 0 ? this.#check() : this.#send(this.#nextReplica());
+        if (!retry) return this.#open.length > 0 ? this.#check() : this.#send(this.#nextReplica(), !!this.#options.at);
         const { failed, notBeforeMs, pauseEndMs, lastChanceMs } = retry;
         if (nowMs < notBeforeMs || (nowMs < pauseEndMs && sinceCallMs() >= failed.elapsed())) {
             this.#dueMs = Math.min(Math.max(this.#dueMs, notBeforeMs), lastChanceMs);

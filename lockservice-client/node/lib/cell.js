@@ -4,7 +4,7 @@
 const { Call } = require('./call.js');
 const { anyOf, backoffMs, sharedController, stopwatch } = require('./clock.js');
 const { FailureDetector } = require('./detector.js');
-const { discover, keepReturning } = require('./discovery.js');
+const { discover, keepReturning, leaveDraining } = require('./discovery.js');
 const { closed, hasCode } = require('./errors.js');
 const { Members } = require('./members.js');
 const { OwnCell } = require('./own-cell.js');
@@ -79,7 +79,7 @@ class Cell {
         this.#owner = owner;
         this.settings = settings;
         this.own = new OwnCell(settings);
-        this.members = new Members(settings, this.own);
+        this.members = new Members(settings, this.own, (from, old) => void leaveDraining(this, from, old));
         this.current = this.members.usable[0];
     }
 

@@ -60,6 +60,9 @@ class Channel {
     #isInReply = false;
     #idle = setTimeout(() => this.#pending.size === 0 && this.retire(), IDLE_MS).unref();
     isRetired = false;
+    /** Whether the replica has asked the client to leave. */
+    isDraining = false;
+    onDrain = () => {};
     onThin = () => {};
     onHello = () => {};
 
@@ -143,7 +146,11 @@ class Channel {
 
     /** @param {Buffer} text */
     #take(text) {
-        const { hello, credit = 0, id, status, headers = {}, body, base64 = '', more } = JSON.parse(text.toString());
+        const { hello, drain, credit = 0, id, status, headers = {}, body, base64 = '', more } = JSON.parse(`${text}`);
+        if (drain && !this.isDraining) {
+            this.isDraining = true;
+            return this.onDrain();
+        }
         if (hello) {
             this.#limits = hello;
             return this.onHello();

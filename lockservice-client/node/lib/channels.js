@@ -27,8 +27,9 @@ const isConnected = ({ request }) => request.socket?.connecting === false;
 class Channels {
     #settings;
     #pool;
+    #onDrain;
     /** @type {Channel | undefined} */
-    #current;
+    current;
     /** Also the retired ones that still have requests. @type {Set<Channel>} */
     #all = new Set();
     /** The first that opens wins, and ends the others. @type {Opening[]} */
@@ -42,16 +43,17 @@ class Channels {
     #httpWorks = false;
     #thinUntilMs = 0;
 
-    /** @param {import('./settings.js').Settings} settings @param {import('./pool.js').Pool} pool */
-    constructor(settings, pool) {
+    /** @param {import('./settings.js').Settings} settings @param {import('./pool.js').Pool} pool @param {(old: Channel) => void} onDrain */
+    constructor(settings, pool, onDrain) {
+        this.#onDrain = onDrain;
         this.#settings = settings;
         this.#pool = pool;
     }
 
     /** Only keep-alives go on with former credentials, so that a renewal costs no lock while handshakes are slow. @param {Exchange} [exchange] */
     #usable(exchange) {
-        const fits = this.#current?.credentials === this.#credentials || (exchange && isKeepAlive(exchange.request));
-        return fits && !this.#current?.isRetired ? this.#current : undefined;
+        const fits = this.current?.credentials === this.#credentials || (exchange && isKeepAlive(exchange.request));
+        return fits && !this.current?.isRetired ? this.current : undefined;
     }
 
     /** @param {Exchange} exchange */
@@ -86,7 +88,7 @@ class Channels {
 
     /** Opens a further connection beside the channel. @param {boolean} isUrgent whether to open one even beside an unfinished handshake */
     reconnect(isUrgent) {
-        if (this.#race.length > 0 ? isUrgent : this.#current?.isRetired === false) this.#open();
+        if (this.#race.length > 0 ? isUrgent : this.current?.isRetired === false) this.#open();
     }
 
     /** Keeps a channel that has served a call, because it was only busy. @param {Channel | undefined} served none stands for plain HTTP */
@@ -169,6 +171,7 @@ class Channels {
             clearTimeout(timer);
             opening.timer = setTimeout(fail, HELLO_MS, AFTER_REFUSAL_MS).unref();
             channel.onThin = () => (this.#thinUntilMs = performance.now() + ON_THIN_LINE_MS);
+            channel.onDrain = () => this.#onDrain(channel);
             channel.onHello = () => this.#opened(opening, channel);
             if (reply.headers['sec-websocket-accept'] !== proof) fail(AFTER_REFUSAL_MS);
         });
@@ -179,8 +182,8 @@ class Channels {
     #opened(opening, channel) {
         if (!this.#race.includes(opening)) return;
         this.#drop(opening, true);
-        this.#current?.retire();
-        this.#current = channel;
+        this.current?.retire();
+        this.current = channel;
         this.#useHttpFor(0);
         this.#endRace();
     }

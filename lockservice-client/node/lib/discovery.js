@@ -6,6 +6,9 @@ const { prepare } = require('./names.js');
 const { LATE_MS } = require('./detector.js');
 const { Spreader } = require('./spread.js');
 
+/** @typedef {import('./cell.js').Cell} Cell */
+/** @typedef {import('./replica.js').Replica} Replica */
+
 const POLL_MS = 20_000;
 const RETURN_MS = 5_000;
 
@@ -17,7 +20,7 @@ const REFUSED_MS = 60_000;
 
 /**
  * Ends with the client's calls, or when the program has dropped `owner` without a close.
- * @param {import('./cell.js').Cell} cell @param {WeakRef<object>} owner
+ * @param {Cell} cell @param {WeakRef<object>} owner
  */
 async function discover(cell, owner) {
     const order = new Spreader();
@@ -31,7 +34,8 @@ async function discover(cell, owner) {
         try {
             const { json } = await cell.request('GET', `/v1/cell/replicas${query}`, { ...timing, isBackground: true });
             cell.members.update(json.replicas);
-            await (json.observerCount ? goBack(cell) : spread(cell, order));
+            cell.members.spreads = !json.observerCount;
+            await (cell.members.spreads ? spread(cell, order) : goBack(cell));
             query = `?known=${encodeURIComponent(json.tag)}`;
             pauseMs = 100;
         } catch (error) {
@@ -51,14 +55,14 @@ async function keepReturning(cell, owner) {
     }
 }
 
-/** Returns to the first given address that serves, because the others may be far, or meant for other clients. @param {import('./cell.js').Cell} cell */
+/** Returns to the first given address that serves, because the others may be far, or meant for other clients. @param {Cell} cell */
 async function goBack(cell) {
     for (const at of cell.members.preferredTo(cell.current)) {
         if (await moveTo(cell, at)) return;
     }
 }
 
-/** Moves to the first near voter in this client's own order. A move costs a handshake, so it spares a slow cell. @param {import('./cell.js').Cell} cell @param {Spreader} order */
+/** Moves to the first near voter in this client's own order. A move costs a handshake, so it spares a slow cell. @param {Cell} cell @param {Spreader} order */
 async function spread(cell, order) {
     const { current, members } = cell;
     for (const at of order.preferredTo(current, members.usable)) {
@@ -68,13 +72,49 @@ async function spread(cell, order) {
     }
 }
 
-/** Lets new calls begin at this replica, if it serves. @param {import('./cell.js').Cell} cell @param {import('./replica.js').Replica} at */
+/** Lets new calls begin at this replica, if it serves. The old channel closes when its calls have ended. @param {Cell} cell @param {Replica} at */
 async function moveTo(cell, at) {
-    const serves = await cell
-        .request('GET', '/v1/cell/replicas', { at, isBackground: true })
-        .then(Boolean, () => false);
-    if (serves) cell.leave(at, () => false);
-    return serves;
+    if (!(await serves(cell, at))) return false;
+    const previous = cell.current;
+    cell.leave(at, () => false);
+    if (previous !== at) previous.latestChannel()?.retire();
+    return true;
 }
 
-module.exports = { discover, keepReturning };
+/** Opens a connection to this replica, if there is none, and tries it. @param {Cell} cell @param {Replica} at */
+function serves(cell, at) {
+    return cell.request('GET', '/v1/cell/replicas', { at, isBackground: true }).then(Boolean, () => false);
+}
+
+/**
+ * Moves the calls off the channel of a replica that shuts down, once another connection serves.
+ * @param {Cell} cell @param {Replica} from @param {import('./channel.js').Channel} old
+ */
+async function leaveDraining(cell, from, old) {
+    /** @type {Replica | undefined} */
+    let next = cell.current;
+    if (next.latestChannel() === old) {
+        const checks = cell.members.checkNew();
+        next = await successorOf(cell, from);
+        if (!next && checks.length > 0) {
+            await pause(LATE_MS, [cell.refusing], true);
+            next = await successorOf(cell, from);
+        }
+        checks.forEach((end) => end());
+    }
+    // The sooner the replica has stopped, the sooner it is back.
+    if (!next) return old.close('the replica is stopping');
+    cell.leave(next, ({ waitMs, channel }) => waitMs > 0 && channel === old);
+    old.retire();
+}
+
+/** The first other address that serves. Last it tries a new connection, in case `from` is a proxy. @param {Cell} cell @param {Replica} from */
+async function successorOf(cell, from) {
+    const others = cell.members.usable.filter((each) => each !== from);
+    if (cell.members.spreads) others.sort((a, b) => a.seemedFar - b.seemedFar || a.rank - b.rank);
+    for (const each of others) if (await serves(cell, each)) return each;
+    from.reconnect(true);
+    return (await serves(cell, from)) ? from : undefined;
+}
+
+module.exports = { discover, keepReturning, leaveDraining };

@@ -11,16 +11,20 @@ const CHECK_PAUSE_MS = 1_000;
 class Members {
     #settings;
     #own;
+    #onDrain;
+    /** Whether the client chooses among the voters, instead of using the order of the given addresses. */
+    spreads = false;
     /** The origins in the cell's last list. @type {Set<string>} */
     #listed = new Set();
     /** @type {Set<string>} */
     #inCheck = new Set();
 
-    /** @param {import('./settings.js').Settings} settings @param {import('./own-cell.js').OwnCell} own */
-    constructor(settings, own) {
+    /** @param {import('./settings.js').Settings} settings @param {import('./own-cell.js').OwnCell} own @param {import('./replica.js').OnDrain} onDrain */
+    constructor(settings, own, onDrain) {
+        this.#onDrain = onDrain;
         this.#settings = settings;
         this.#own = own;
-        this.usable = settings.addresses.map((each) => new Replica(each, settings, own));
+        this.usable = settings.addresses.map((each) => new Replica(each, settings, own, onDrain));
     }
 
     /** Whether the cell names this address, which is then that of one replica. @param {Replica} replica */
@@ -67,7 +71,7 @@ class Members {
         const options = { agent: false, ...wayTo(new URL(origin)), ...(settings.isTls && { ca: settings.tls().ca }) };
         const request = http.get(`${origin}/health/live`, options, ({ statusCode, headers }) => {
             if (statusCode === 200 && headers[CELL_ID] === this.#own.id && this.#listed.has(origin)) {
-                this.#use([...this.usable, new Replica(new URL(origin), settings, this.#own)]);
+                this.#use([...this.usable, new Replica(new URL(origin), settings, this.#own, this.#onDrain)]);
             }
             request.destroy();
         });

@@ -7,6 +7,7 @@ const { stopwatch } = require('./clock.js');
 const { Pool } = require('./pool.js');
 
 /** @typedef {import('./index.d.ts').Reply} Reply */
+/** @typedef {(from: Replica, old: import('./channel.js').Channel) => void} OnDrain Runs when a replica asks the client to leave a channel. */
 
 const CELL_ID = 'lockservice-cell-id';
 
@@ -31,19 +32,25 @@ class Replica {
     silenceMs = () => Infinity;
     /** Its place in this client's own order of equally near voters. */
     rank = Math.random();
+    /** How many of the latest measurements in a row have found it far. */
+    seemedFar = 0;
 
-    /** @param {URL} address @param {import('./settings.js').Settings} settings @param {import('./own-cell.js').OwnCell} own */
-    constructor(address, settings, own) {
+    /** @param {URL} address @param {import('./settings.js').Settings} settings @param {import('./own-cell.js').OwnCell} own @param {OnDrain} onDrain */
+    constructor(address, settings, own, onDrain) {
         this.address = address;
         this.#own = own;
         this.#pool = new Pool(address, settings);
-        this.#channels = settings.channel ? new Channels(settings, this.#pool) : undefined;
+        this.#channels = settings.channel ? new Channels(settings, this.#pool, (old) => onDrain(this, old)) : undefined;
     }
 
     /** Also ends the attempts that have outlasted their calls. */
     close() {
         this.#channels?.close();
         this.#pool.close();
+    }
+
+    latestChannel() {
+        return this.#channels?.current;
     }
 
     leaveQueue() {

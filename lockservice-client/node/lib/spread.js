@@ -13,13 +13,11 @@ const EQUALLY_NEAR_MS = 5;
 const CHANCES = 3;
 
 class Spreader {
-    /** @type {WeakMap<Replica, number>} */
-    #seemedFar = new WeakMap();
     #nearestMs = Infinity;
 
     /** Those that come before the current one in this client's order. @param {Replica} current @param {Replica[]} all */
     preferredTo(current, all) {
-        const preferred = all.filter((each) => each.rank < current.rank && (this.#seemedFar.get(each) ?? 0) < CHANCES);
+        const preferred = all.filter((each) => each.rank < current.rank && each.seemedFar < CHANCES);
         return preferred.sort((a, b) => a.rank - b.rank);
     }
 
@@ -28,7 +26,7 @@ class Spreader {
         const ms = await this.#measure(other);
         if (ms === undefined || (ms > EQUALLY_NEAR_MS && (await this.#measure(current)) === undefined)) return false;
         const isNear = ms <= this.#nearestMs + EQUALLY_NEAR_MS;
-        this.#seemedFar.set(other, isNear ? 0 : (this.#seemedFar.get(other) ?? 0) + 1);
+        other.seemedFar = isNear ? 0 : other.seemedFar + 1;
         return isNear;
     }
 

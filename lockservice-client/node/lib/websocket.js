@@ -22,6 +22,7 @@ function upgrade() {
         'sec-websocket-version': '13',
         'sec-websocket-protocol': 'lockservice.v1',
         'sec-websocket-key': key,
+        'lockservice-notices': 'drain',
     };
     return { headers, proof: createHash('sha1').update(`${key}${ACCEPT_SUFFIX}`).digest('base64') };
 }

@@ -69,6 +69,8 @@ class Attempt:
     code: str = ""
     # The one that carries it, if any.
     channel: object = None
+    # Runs when its call has moved to another connection.
+    on_moved: Callable[[], None] = lambda: None
     # The time since the last part of its reply, or of a long reply before it on the channel.
     since_progress: Callable[[], float] = lambda: math.inf
 

@@ -158,7 +158,9 @@ class Call:
 
         def step() -> None:
             if self._asks and not self._retry and self._open and follows(*self._latest()):
+                moved, _ = self._latest()
                 self._send(successor)
+                moved.on_moved()
 
         if any(follows(*each) for each in self._open.copy().items()):
             self._steps.put(step)
@@ -174,7 +176,7 @@ class Call:
             # The replicas may have been replaced.
             replicas.members.check_new(self._is_over)
         if not retry:
-            return self._check() if self._open else self._send(self._next_replica())
+            return self._check() if self._open else self._send(self._next_replica(), bool(self._timing.at))
         failed = retry.failed
         is_stalled = replicas.last_call.elapsed() >= failed.started.elapsed()
         if now < retry.not_before or (now < retry.pause_end and is_stalled):

@@ -9,6 +9,7 @@ import time
 from base64 import b64decode, b64encode
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from functools import partial
 from http.client import HTTPMessage
 from selectors import EVENT_READ, EVENT_WRITE
 
@@ -61,7 +62,7 @@ class _Pending:
 
 
 class Channel:
-    """Only the loop uses it. After a silence of `timeout` seconds it counts as dead."""
+    """Other threads than the loop use it through `post`. After a silence of `timeout` seconds it counts as dead."""
 
     def __init__(
         self, loop: Loop, socket: WebSocket, limits: dict[str, int], token: str | None, timeout: float
@@ -69,6 +70,9 @@ class Channel:
         self.token = token
         self.is_retired = False
         self.on_thin: Callable[[], None] = lambda: None
+        self.on_drain: Callable[[Channel], None] = lambda _: None
+        self._is_draining = False
+        self.post = loop.post
         self._selector, self._socket, self._limits, self._timeout = loop.selector, socket, limits, timeout
         self._settling = loop.settling
         self._pending: dict[int, _Pending] = {}
@@ -124,8 +128,15 @@ class Channel:
                 self._sent_bytes += len(text)
             self._pending[number] = _Pending(attempt)
             attempt.channel, attempt.since_progress = self, self._since_progress
+            attempt.on_moved = partial(self._cancel_if_draining, number)
             self._socket.send(text)
             self._settling.add(self._settle)
+
+    def _cancel_if_draining(self, number: int) -> None:
+        """Ends an attempt whose call has moved, so that the replica need not wait for it. Any thread may call this."""
+        if self._is_draining and (pending := self._pending.get(number)):
+            pending.attempt.limit = 0
+            self.post(self.sweep)
 
     def _since_progress(self) -> float:
         return self._silence.elapsed() if self._is_in_reply or self._socket.is_in_message() else math.inf
@@ -163,6 +174,9 @@ class Channel:
         message = json.loads(head + b"}")
         number, self._is_in_reply = message.get("id", -1), message.get("more", False)
         self._sent_bytes -= message.get("credit", 0)
+        if message.get("drain") and not self._is_draining:
+            self._is_draining = True
+            self.on_drain(self)
         self._read_bytes += len(text) if _is_counted(number) else 0
         if self._read_bytes >= self._limits["windowBytes"] / 8:
             self._socket.send(b'{"credit":%d}' % self._read_bytes)

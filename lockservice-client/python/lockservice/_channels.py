@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import socket
 import time
+from collections.abc import Callable
 from contextlib import ExitStack
 from dataclasses import dataclass, field
 from functools import partial
@@ -49,14 +50,14 @@ class _Opening:
 class Channels:
     """Belongs to one process. Its properties suit any thread. Its methods run on `loop`, but for `_connect`."""
 
-    def __init__(self, dialer: Dialer, timeout: float) -> None:
+    def __init__(self, dialer: Dialer, timeout: float, on_drain: Callable[[Channel], None]) -> None:
         self.loop = own_loop()
         # The first of the race that opens wins, and ends the others.
         self._race: list[_Opening] = []
         self._use_http_for(0)
-        self._dialer, self._timeout = dialer, timeout
+        self._dialer, self._timeout, self._on_drain = dialer, timeout, on_drain
         self._token: str | None = None
-        self._current: Channel | None = None
+        self.current: Channel | None = None
         self._all: WeakSet[Channel] = WeakSet()
         self._waiting: list[Attempt] = []
         self._thin_until = 0.0
@@ -79,7 +80,7 @@ class Channels:
 
     def _usable(self, attempt: Attempt | None = None) -> Channel | None:
         """Only keep-alives go on with a former token, so that a renewal costs no lock while handshakes are slow."""
-        if not (channel := self._current) or channel.is_retired:
+        if not (channel := self.current) or channel.is_retired:
             return None
         return channel if channel.token == self._token or (attempt and is_keep_alive(attempt.request)) else None
 
@@ -106,7 +107,7 @@ class Channels:
 
     def reconnect(self, is_urgent: bool) -> None:
         """Opens a further connection beside the channel. Beside an unfinished handshake, only if `is_urgent`."""
-        if is_urgent if self._race else self._current and not self._current.is_retired:
+        if is_urgent if self._race else self.current and not self.current.is_retired:
             self._open()
 
     def confirm(self, served: object) -> None:
@@ -159,13 +160,13 @@ class Channels:
         is_newest = opening is self._race[-1]
         self._race.remove(opening)
         if isinstance(result, tuple):
-            if self._current:
-                self._current.retire()
-            self._current = Channel(self.loop, *result, opening.token, self._timeout)
-            self._current.on_thin = self._note_thin_line
-            self._all.add(self._current)
+            if self.current:
+                self.current.retire()
+            self.current = Channel(self.loop, *result, opening.token, self._timeout)
+            self.current.on_thin, self.current.on_drain = self._note_thin_line, self._on_drain
+            self._all.add(self.current)
             # A Close frame may have arrived together with the greeting.
-            self._current.transfer()
+            self.current.transfer()
             self._use_http_for(0)
             self._end_race()
         elif is_newest or isinstance(result, int):

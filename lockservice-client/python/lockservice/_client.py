@@ -79,8 +79,10 @@ class Client:
         self._sessions = Sessions(self._cell, name or f"python {program}".strip(), lease, start_in_background)
         # The program may drop the client without a close. At the exit, releases still need the cell.
         weakref.finalize(self._sessions, self._cell.stop).atexit = False
+        discovery = Discovery(self._cell, discover_replicas)
+        self._cell.replicas.on_drain = discovery.on_drain
         if discover_replicas or len(replicas) > 1:
-            self._cell.on_reached = Discovery(self._cell, discover_replicas).start
+            self._cell.on_reached = discovery.start
 
     def lock(
         self, name: str, *, wait: float | None = None, shared: bool = False, note: str = "", lock_delay: float = 0

@@ -7,6 +7,7 @@ from urllib.parse import quote
 
 from ._call import Timing
 from ._cell import Cell
+from ._channel import Channel
 from ._clock import LATE_SECONDS, pause, spread
 from ._errors import Error
 from ._names import prepare
@@ -30,6 +31,8 @@ class Discovery:
     def __init__(self, cell: Cell, learns: bool) -> None:
         self._learns = learns
         self._cell = cell
+        # Set while the client chooses among the voters, instead of using the order of the given addresses.
+        self._order: Spreader | None = None
         self._thread = PerProcess(lambda: start_thread("discovery", self._follow))
 
     def start(self) -> None:
@@ -59,14 +62,52 @@ class Discovery:
                 return
 
     def _move_to(self, replica: Replica) -> bool:
-        """Lets new calls begin at this replica, if it serves."""
+        """Lets new calls begin at this replica, if it serves. The old channel closes when its calls have ended."""
+        if not self._serves(replica):
+            return False
+        previous = self._cell.replicas.current
+        self._cell.replicas.leave(replica, lambda *_: False)
+        if previous is not replica and (old := previous.latest_channel()):
+            old.post(old.retire)
+        return True
+
+    def _serves(self, replica: Replica) -> bool:
+        """Opens a connection to this replica, if there is none, and tries it."""
         cell = self._cell
         try:
             cell.request("GET", "/v1/cell/replicas", None, None, Timing(cell.timeout, at=replica), self._is_over)
         except Error:
             return False
-        cell.replicas.leave(replica, lambda *_: False)
         return True
+
+    def on_drain(self, replica: Replica, old: Channel) -> None:
+        with suppress(RuntimeError):
+            start_thread("drain", self._leave_draining, replica, old)
+
+    def _leave_draining(self, replica: Replica, old: Channel) -> None:
+        """Moves the calls off the channel of a replica that shuts down, once another connection serves."""
+        replicas = self._cell.replicas
+        successor: Replica | None = replicas.current
+        if replicas.current.latest_channel() is old:
+            is_checking = replicas.members.check_new(self._is_over)
+            successor = self._successor_of(replica)
+            if not successor and is_checking and not pause(LATE_SECONDS, self._is_over):
+                successor = self._successor_of(replica)
+        if successor:
+            replicas.leave(successor, lambda each, _: each.wait > 0 and each.channel is old)
+            old.post(old.retire)
+        else:
+            # The sooner the replica has stopped, the sooner it is back.
+            old.post(lambda: old.close("the replica is stopping"))
+
+    def _successor_of(self, replica: Replica) -> Replica | None:
+        """The first other address that serves. Last it tries a new connection, in case the address is a proxy."""
+        usable = self._cell.replicas.members.usable()
+        for each in self._order.in_order(usable) if self._order else usable:
+            if each is not replica and self._serves(each):
+                return each
+        replica.reconnect(is_urgent=True)
+        return replica if self._serves(replica) else None
 
     def _follow(self) -> None:
         order = Spreader()
@@ -82,10 +123,11 @@ class Discovery:
                     continue
                 page = cell.request("GET", f"/v1/cell/replicas{query}", None, None, timing, self._is_over).json()
                 cell.replicas.members.update(page["replicas"])
-                if page.get("observerCount"):
-                    self._go_back()
-                else:
+                self._order = None if page.get("observerCount") else order
+                if self._order:
                     self._spread(order)
+                else:
+                    self._go_back()
                 query, seconds = f"?known={quote(page['tag'])}", 0.1
             except (Error, ValueError, KeyError) as error:
                 query, seconds = "", spread() + (_PAUSE_SECONDS if cell.is_temporary(error) else _REFUSED_SECONDS)

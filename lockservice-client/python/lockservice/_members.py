@@ -54,16 +54,17 @@ class Members:
             self._learnt.pop(gone).close()
         self._tell_own_cell()
 
-    def check_new(self, is_over: Callable[[], bool]) -> None:
-        """Asks each new address for its cell, in the background."""
+    def check_new(self, is_over: Callable[[], bool]) -> bool:
+        """Asks each new address for its cell, in the background. Returns whether there is any new address."""
         listed, now = self.listed, time.monotonic()
-        for address in listed.keys() - {each.address for each in self.usable()}:
+        for address in (new := listed.keys() - {each.address for each in self.usable()}):
             if self._own.id and listed[address] <= now:
                 listed[address] = now + _CHECK_SECONDS
                 steps = self._check(address, listed, is_over)
                 # Some versions of Python start no thread while they exit.
                 with suppress(RuntimeError):
                     start_thread("check", list, steps)
+        return bool(new)
 
     def _check(self, address: Address, listed: dict[Address, float], is_over: Callable[[], bool]) -> Iterator[None]:
         attempt = Attempt(Request("GET", "/health/live", None, {}), _CHECK_SECONDS, is_over)

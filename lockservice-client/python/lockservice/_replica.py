@@ -8,7 +8,7 @@ from contextlib import suppress
 from functools import partial
 
 from ._attempt import Attempt
-from ._channel import suits_channel
+from ._channel import Channel, suits_channel
 from ._channels import Channels
 from ._clock import Stopwatch
 from ._connections import Connections
@@ -18,14 +18,21 @@ from ._settings import Address, Identity
 
 
 class Replica:
-    def __init__(self, address: Address, identity: Identity, uses_channel: bool, timeout: float) -> None:
+    def __init__(
+        self,
+        address: Address,
+        identity: Identity,
+        uses_channel: bool,
+        timeout: float,
+        on_drain: Callable[[Replica, Channel], None],
+    ) -> None:
         self.address = address
         self.dialer = Dialer(address, identity)
         self.connections = Connections(self.dialer)
         # The time since it has served a call other than a stale read.
         self.silence: Callable[[], float] = lambda: math.inf
         self._uses_channel = uses_channel
-        self._channels = PerProcess(partial(Channels, self.dialer, timeout))
+        self._channels = PerProcess(partial(Channels, self.dialer, timeout, partial(on_drain, self)))
 
     def send_on_channel(self, attempt: Attempt) -> bool:
         """Returns False if plain HTTP must carry it."""
@@ -41,6 +48,10 @@ class Replica:
     def has_channel(self) -> bool:
         channels = self._channels.existing()
         return bool(channels and not channels.needs_http)
+
+    def latest_channel(self) -> Channel | None:
+        channels = self._channels.existing()
+        return channels.current if channels else None
 
     def leave_queue(self) -> None:
         if channels := self._channels.existing():

@@ -10,6 +10,7 @@ from email.message import Message
 from typing import Any
 
 from ._attempt import Attempt, NotSent, Reply, Request
+from ._channel import Channel
 from ._clock import Stopwatch, backoff
 from ._detector import FailureDetector
 from ._errors import refusal
@@ -46,7 +47,13 @@ class Replicas:
         self, addresses: list[Address], identity: Identity, cell_id: str, channel: bool, timeout: float
     ) -> None:
         self.own = OwnCell(addresses, cell_id)
-        self.members = Members(addresses, identity, self.own, lambda each: Replica(each, identity, channel, timeout))
+        # Runs on the loop when a replica asks the client to leave a channel.
+        self.on_drain: Callable[[Replica, Channel], None] = lambda *_: None
+
+        def replica_at(address: Address) -> Replica:
+            return Replica(address, identity, channel, timeout, lambda at, old: self.on_drain(at, old))
+
+        self.members = Members(addresses, identity, self.own, replica_at)
         self.detector = FailureDetector()
         # Where a call begins.
         self.current = self.members.usable()[0]

@@ -31,6 +31,10 @@ class Spreader:
         hopeful = [each for each in usable if self._seemed_far[each.address] < _CHANCES]
         return sorted((each for each in hopeful if self._rank(each) < self._rank(current)), key=self._rank)
 
+    def in_order(self, usable: list[Replica]) -> list[Replica]:
+        """This client's order. Those that seemed far come last."""
+        return sorted(usable, key=lambda each: (self._seemed_far[each.address], self._rank(each)))
+
     def is_near(self, other: Replica, current: Replica) -> bool:
         try:
             if (distance := self._measure(other)) > _EQUALLY_NEAR_SECONDS:

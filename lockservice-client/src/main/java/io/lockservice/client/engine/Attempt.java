@@ -52,6 +52,10 @@ final class Attempt {
         return isKeepAlive() ? 2 : operation.isWrite() ? 0 : 1;
     }
 
+    boolean isLongPoll() {
+        return operation.timing().waitMs() > 0;
+    }
+
     boolean isStale() {
         return Call.isStale(operation.path());
     }

@@ -16,6 +16,7 @@ import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.NotSentException;
+import io.lockservice.client.transport.ReplicaLeftException;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Verdict;
 import io.vertx.core.Future;
@@ -78,7 +79,7 @@ public final class Attempts {
     private final String firstCellId;
     private final long startNanos;
     private final long firstSentNanos;
-    private final long deadlineNanos;
+    private long deadlineNanos;
     private Operation operation;
 
     /** What is sent if an attempt is late, or its replica is left. Null if the operation ends then. */
@@ -212,9 +213,13 @@ public final class Attempts {
             return;
         }
         if (resent != null) {
+            // A long poll begins its wait again.
+            deadlineNanos += Math.min(
+                    loop.elapsedNanos() - latest.sentNanos,
+                    TimeUnit.MILLISECONDS.toNanos(resent.timing().waitMs()));
             send(next);
         } else if (operation.timing().waitMs() > 0) {
-            lastFailure = new TimeoutException(latest.address + " did not answer before " + next + " did");
+            lastFailure = new ReplicaLeftException(latest.address, next);
             giveUp();
         }
     }

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +89,11 @@ public final class Detours implements Transport {
             byName.reopen(address);
             route.reopen();
         }
+    }
+
+    @Override
+    public void onDrain(Function<Address, Future<?>> leave) {
+        byName.onDrain(leave);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Push;
+import io.lockservice.client.transport.ReplicaLeftException;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Transport;
 import io.lockservice.client.transport.Verdict;
@@ -92,6 +93,7 @@ public final class Failover {
         this.observers = observers;
         this.retries = new Retries(
                 loop, settings.operationTimeoutMs(), settings.token().isRenewable(), random, this::nextKey);
+        transport.onDrain(members::leaveDraining);
     }
 
     /**
@@ -198,10 +200,12 @@ public final class Failover {
             return ClientObserver.Outcome.DONE;
         } else if (failure instanceof OutcomeUnknownException) {
             return ClientObserver.Outcome.UNKNOWN;
-        } else if (failure instanceof NoLeaderException) {
+        } else if (failure instanceof NoLeaderException && !(failure.getCause() instanceof ReplicaLeftException)) {
             return ClientObserver.Outcome.NOT_DONE;
         }
-        return failure instanceof LockServiceException && !Problems.isCode(failure, Attempts.CLIENT_CLOSED)
+        return failure instanceof LockServiceException
+                        && !(failure instanceof NoLeaderException)
+                        && !Problems.isCode(failure, Attempts.CLIENT_CLOSED)
                 ? ClientObserver.Outcome.REFUSED
                 : ClientObserver.Outcome.CANCELLED;
     }

@@ -158,8 +158,10 @@ final class Members {
             }
             boolean hasWaited = response != null && loop.elapsedNanos() - sentNanos >= WAITED_NANOS;
             emptyPolls = hasWaited || !tag.equals(before) ? 0 : emptyPolls + 1;
-            timer = loop.after(
-                    emptyPolls == 1 ? failover.retries().spreadMs() : pauses.delayMs(emptyPolls), this::poll);
+            // After a failure, the other addresses are asked in one round, which begins at a random time.
+            int round = response == null && !endpoints.best(Set.of()).equals(address) ? endpoints.size() : 1;
+            long pauseMs = emptyPolls % round == 0 ? pauses.delayMs(emptyPolls / round) : 0;
+            timer = loop.after(emptyPolls == 1 && round > 1 ? failover.retries().spreadMs() : pauseMs, this::poll);
         });
     }
 
@@ -209,6 +211,31 @@ final class Members {
                 followLeader();
             }
         });
+    }
+
+    /** Moves the waiting calls off a replica that shuts down, once another connection serves. Fails if no connection does. */
+    Future<?> leaveDraining(Address from) {
+        Set<Address> candidates = new LinkedHashSet<>(List.of(endpoints.current()));
+        if (leader != null && !observers.contains(from) && endpoints.knows(leader)) {
+            candidates.add(leader);
+        }
+        candidates.addAll(endpoints.all());
+        candidates.remove(from);
+        Future<Address> next = Future.failedFuture("no other address");
+        for (Address each : candidates) {
+            next = next.recover(failure -> list(each, "", 0).map(each));
+        }
+        for (Address each : members) {
+            next = next.recover(failure -> endpoints.knows(each)
+                    ? Future.failedFuture(failure)
+                    : probe(each).map(each));
+        }
+        // The address may be a proxy.
+        return next.recover(failure -> {
+                    failover.transport().reopen(from);
+                    return list(from, "", 0).map(from);
+                })
+                .onSuccess(to -> failover.leave(to, each -> each.address.equals(from) && each.isLongPoll()));
     }
 
     private void followLeader() {
@@ -281,23 +308,22 @@ final class Members {
     }
 
     /** Adds the address if this cell responds there, and moves there if it is the leader. */
-    private void probe(Address address) {
+    private Future<?> probe(Address address) {
         if (isOff || !probed.add(address)) {
-            return;
+            return Future.failedFuture("no probe is due");
         }
         ApiCall<?> call = CellApi.getCell().stale();
-        send(address, call).onComplete((response, failure) -> {
-            boolean serves = !isOff && response != null && verdict(response, call) == Verdict.DONE;
-            if (serves && (endpoints.knows(address) || (members.contains(address) && isThisCell(response)))) {
-                probed.remove(address);
-                endpoints.add(address);
-                if (prefers(address)) {
-                    failover.leave(address, waiting -> false);
-                }
-            } else if (!isOff) {
-                loop.after(PROBE_PAUSE_MS, () -> probed.remove(address));
-            }
-        });
+        return send(address, call)
+                .expecting(response -> !isOff && verdict(response, call) == Verdict.DONE)
+                .expecting(response -> endpoints.knows(address) || (members.contains(address) && isThisCell(response)))
+                .onFailure(failure -> loop.after(PROBE_PAUSE_MS, () -> probed.remove(address)))
+                .onSuccess(response -> {
+                    probed.remove(address);
+                    endpoints.add(address);
+                    if (prefers(address)) {
+                        failover.leave(address, waiting -> false);
+                    }
+                });
     }
 
     private boolean isThisCell(Response response) {

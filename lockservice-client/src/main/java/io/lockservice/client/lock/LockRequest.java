@@ -160,8 +160,21 @@ public final class LockRequest extends PendingLock {
         } else if (state == State.QUEUED_LOCALLY) {
             endWithoutResponse();
         } else if (!isTryLock()) {
-            waitTimer = loop.after(REPLY_WAIT_AFTER_TIMEOUT_MS, this::endWithoutResponse);
+            waitTimer = loop.after(REPLY_WAIT_AFTER_TIMEOUT_MS / 2, this::askForHolders);
         }
+    }
+
+    /** A poll that has moved to another replica has begun its wait again, so its response would come too late. */
+    private void askForHolders() {
+        waitTimer = loop.after(REPLY_WAIT_AFTER_TIMEOUT_MS / 2, this::endWithoutResponse);
+        fetchBusy(session, name, name + " was still held when the wait was over")
+                .onSuccess(result -> {
+                    if (result instanceof WaitResult.Busy busy
+                            && busy.refusal() instanceof LockHeldException held
+                            && !held.holders().isEmpty()) {
+                        end(busy);
+                    }
+                });
     }
 
     private void endWithoutResponse() {

@@ -2,6 +2,7 @@ package io.lockservice.client.transport;
 
 import io.vertx.core.Future;
 import java.util.Collection;
+import java.util.function.Function;
 
 /**
  * Sends a call to one replica, once. Failover, retries and deadlines are up to the caller.
@@ -23,6 +24,12 @@ public interface Transport {
 
     /** The client may need these addresses from now on, and no others. */
     default void expect(Collection<Address> addresses) {}
+
+    /**
+     * Sets the callback for a replica that shuts down and asks the client to leave. The transport closes that connection once the returned
+     * future has completed. The callback runs on the client's loop.
+     */
+    default void onDrain(Function<Address, Future<?>> leave) {}
 
     /** Closes all connections. Calls in progress fail. */
     Future<Void> close();

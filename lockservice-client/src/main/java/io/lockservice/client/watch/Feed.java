@@ -15,6 +15,7 @@ import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.Listeners;
 import io.lockservice.client.protocol.Checked;
 import io.lockservice.client.protocol.SameCell;
+import io.lockservice.client.transport.ReplicaLeftException;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -389,6 +390,9 @@ final class Feed {
         if (isBusy) {
             // The next poll meets the failure again, if it lasts.
             mayWait = false;
+        } else if (failure.getCause() instanceof ReplicaLeftException) {
+            mayWait = false;
+            next();
         } else if (!isOldCell && Problems.isBadField(failure, "content", "push")) {
             isOldCell = true;
             next();

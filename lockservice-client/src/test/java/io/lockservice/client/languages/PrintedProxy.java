@@ -52,9 +52,23 @@ public enum PrintedProxy {
 
     /** Starts the proxy with its files in {@code directory}, and waits until it passes requests on. */
     public Running start(CellProcesses cell, Path directory) throws IOException {
+        Running running = start(printed(cell), "http", directory);
+        await(this + " serves").ignoreException(ConnectException.class).until(() -> serves(running));
+        return running;
+    }
+
+    /** Starts HAProxy with the manual's changes for a cell with HTTPS. It listens a moment later. */
+    public static Running startPassingTcp(CellProcesses cell, Path directory, Path authority) throws IOException {
+        String checks = "default-server check-ssl ca-file " + authority + " inter 5s fastinter 2s";
+        return HAPROXY.start(
+                HAPROXY.printed(cell).replace("mode http", "mode tcp").replace("default-server", checks),
+                "https",
+                directory);
+    }
+
+    private Running start(String printed, String scheme, Path directory) throws IOException {
         int port = FreePorts.take(1).get(0);
         String address = "127.0.0.1:" + port;
-        String printed = printed(cell);
         // Traefik knows the format by the ending.
         Path file = directory.resolve(this + (this == TRAEFIK ? ".yaml" : ".conf"));
         Files.writeString(
@@ -81,10 +95,7 @@ public enum PrintedProxy {
                 });
         // Caddy saves its configuration there.
         builder.environment().put("HOME", directory.toString());
-        Running running =
-                new Running(this, "http://" + address, Programs.start(builder, directory.resolve(this + ".log")));
-        await(this + " serves").ignoreException(ConnectException.class).until(() -> serves(running));
-        return running;
+        return new Running(this, scheme + "://" + address, Programs.start(builder, directory.resolve(this + ".log")));
     }
 
     private String printed(CellProcesses cell) throws IOException {

@@ -9,6 +9,7 @@ import static io.lockservice.process.Waiting.result;
 import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.lockservice.client.languages.PrintedProxy;
 import io.lockservice.process.CellProcesses;
 import io.vertx.core.json.JsonArray;
 import java.io.IOException;
@@ -30,7 +31,8 @@ import java.util.stream.Stream;
  * lock.
  *
  * <p>24 more programs use plain HTTP, with leases and timeouts of 30 s. They do not campaign, and each failed request counts as an
- * error. A third of all programs are given only the observer, and the others the voters in three orders.
+ * error. A third of all programs are given only the observer. A ninth are behind HAProxy, and the others get the
+ * voters in three orders.
  *
  * <p>These are the steps. Nobody may get an error, unless the step allows it:
  *
@@ -107,11 +109,14 @@ final class OrdinaryDay {
         report = new Report(cell, fleet);
     }
 
-    /** A third get only the observer. The others get the voters in one order if they spread by themselves. */
-    static Program.Way wayOf(SoakCell cell, Kind kind, int number) {
+    /** A third get only the observer, and a ninth only the proxy. The others get the voters in one order if they spread by themselves. */
+    static Program.Way wayOf(SoakCell cell, PrintedProxy.Running proxy, Kind kind, int number) {
         boolean hasObserver = cell.members.contains(SoakCell.OBSERVER);
         if (hasObserver && number / 3 % 3 == 0) {
             return new Program.Way(cell.url(SoakCell.OBSERVER), null);
+        }
+        if (kind != Kind.HTTP && number % 9 == 4) {
+            return new Program.Way(proxy.url(), proxy.proxy());
         }
         List<Integer> voters = new ArrayList<>(CellProcesses.ALL);
         Collections.rotate(voters, kind == Kind.HTTP || hasObserver ? number : 0);

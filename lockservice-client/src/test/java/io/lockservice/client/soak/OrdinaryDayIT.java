@@ -2,9 +2,12 @@ package io.lockservice.client.soak;
 
 import static io.lockservice.process.Capability.LINUX;
 
+import io.lockservice.client.languages.PrintedProxy;
 import io.lockservice.process.Needs;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,9 +48,15 @@ class OrdinaryDayIT {
         Path directory = Deployment.newDirectory();
         try (SoakCell cell = new SoakCell(directory, Deployment.jvmOptions(directory), DEPLOYED_TLS, hasObserver)) {
             Deployment.start(cell);
+            Map<Kind, Integer> placed = new EnumMap<>(Kind.class);
             try (Prometheus prometheus = new Prometheus(cell);
+                    PrintedProxy.Running proxy =
+                            PrintedProxy.startPassingTcp(cell.processes, directory, cell.certificates.authority());
                     Fleet fleet = new Fleet(
-                            cell, OrdinaryDayIT::size, (kind, number) -> OrdinaryDay.wayOf(cell, kind, number))) {
+                            cell,
+                            OrdinaryDayIT::size,
+                            (kind, number) ->
+                                    OrdinaryDay.wayOf(cell, proxy, kind, placed.merge(kind, 1, Integer::sum)))) {
                 new OrdinaryDay(cell, fleet, prometheus, pace, Integer.getInteger("day.cpuPercent", 15))
                         .run(System.getProperty("day.steps", OrdinaryDay.STEPS));
             }

@@ -11,6 +11,7 @@ import io.vertx.core.Vertx;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Sends calls over channels ({@code GET /v1/channel}, see docs/reference/channel.md): one WebSocket to each replica in use, opened when it is
@@ -30,6 +31,7 @@ public final class ChannelTransport implements Transport {
     private final Transport http;
     // Only a few entries, because a client knows few replicas.
     private final Map<Address, ReplicaConnection> routes = new HashMap<>();
+    private volatile Function<Address, Future<?>> leave = address -> Future.succeededFuture();
     private boolean closed;
 
     /**
@@ -63,6 +65,11 @@ public final class ChannelTransport implements Transport {
     }
 
     @Override
+    public void onDrain(Function<Address, Future<?>> callback) {
+        leave = callback;
+    }
+
+    @Override
     public Future<Void> close() {
         Promise<Void> promise = Promise.promise();
         loop.execute(() -> {
@@ -86,6 +93,6 @@ public final class ChannelTransport implements Transport {
     }
 
     private ReplicaConnection route(Address address) {
-        return new ReplicaConnection(address, loop, settings, dialer, http);
+        return new ReplicaConnection(address, loop, settings, dialer, http, () -> leave.apply(address));
     }
 }

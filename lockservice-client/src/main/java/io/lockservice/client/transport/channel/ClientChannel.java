@@ -69,6 +69,9 @@ final class ClientChannel implements Wire.Listener {
         /** A channel seems dead, so further calls need another. */
         void retired(ClientChannel silent);
 
+        /** The replica shuts down, and asks the client to leave this channel. */
+        void draining(ClientChannel old);
+
         /** Sends a call in another way. Nothing of it was sent on the channel. */
         void otherwise(Call call, Promise<Response> promise);
     }
@@ -202,6 +205,8 @@ final class ClientChannel implements Wire.Listener {
                 credit(credit);
             } else if (message instanceof Incoming.Hello hello) {
                 hello(hello);
+            } else if (message instanceof Incoming.Drain) {
+                owner.draining(this);
             } else if (message instanceof Incoming.Problem problem) {
                 end("has a problem: " + problem.detail(), true);
             }

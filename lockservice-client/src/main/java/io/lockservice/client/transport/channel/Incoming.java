@@ -35,6 +35,9 @@ sealed interface Incoming {
     /** The replica has read this many more bytes. */
     record Credit(long bytes) implements Incoming {}
 
+    /** The replica shuts down, and asks the client to leave. */
+    record Drain() implements Incoming {}
+
     /** The replica is about to close the channel, for this reason. */
     record Problem(String detail) implements Incoming {}
 }

@@ -74,6 +74,7 @@ final class IncomingReader {
                 }
             }
             case "credit" -> special = new Incoming.Credit(parser.getLongValue());
+            case "drain" -> special = parser.getBooleanValue() ? new Incoming.Drain() : special;
             case "hello" -> special = hello(value, parser);
             case "problem" -> special = problem(value, parser);
             default -> parser.skipChildren();

@@ -5,12 +5,14 @@ import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Transport;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ final class ReplicaConnection implements ClientChannel.Owner {
     private final ChannelSettings settings;
     private final Dialer dialer;
     private final Transport http;
+    private final Supplier<Future<?>> leave;
     private final Set<ClientChannel> open = new LinkedHashSet<>();
 
     /** The channels that may take new calls, now or again. There are several only while they compete. */
@@ -44,7 +47,14 @@ final class ReplicaConnection implements ClientChannel.Owner {
 
     private long refusedNanos;
 
-    ReplicaConnection(Address address, ChannelLoop loop, ChannelSettings settings, Dialer dialer, Transport http) {
+    ReplicaConnection(
+            Address address,
+            ChannelLoop loop,
+            ChannelSettings settings,
+            Dialer dialer,
+            Transport http,
+            Supplier<Future<?>> leave) {
+        this.leave = leave;
         this.address = address;
         this.loop = loop;
         this.settings = settings;
@@ -151,6 +161,11 @@ final class ReplicaConnection implements ClientChannel.Owner {
     public void retired(ClientChannel silent) {
         rivals.remove(silent);
         channel = channel == silent ? null : channel;
+    }
+
+    @Override
+    public void draining(ClientChannel old) {
+        leave.get().onComplete(left -> loop.execute(() -> old.retire("is stopping")));
     }
 
     @Override

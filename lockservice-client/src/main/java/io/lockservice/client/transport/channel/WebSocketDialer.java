@@ -58,6 +58,7 @@ final class WebSocketDialer implements Dialer {
         // An absolute URI, because Vert.x would otherwise leave out the brackets of an IPv6 address.
         options.setURI(address + PATH);
         options.addSubProtocol(SUBPROTOCOL);
+        options.putHeader("Lockservice-Notices", "drain");
         // Only browsers send an origin.
         options.setAllowOriginHeader(false);
         // Longer than the channel's own timeout, which reports a silent replica. This one would look like a refusal.

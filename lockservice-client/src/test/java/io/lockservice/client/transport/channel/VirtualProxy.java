@@ -12,8 +12,10 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,7 @@ final class VirtualProxy implements Dialer {
     long openingMs = 1;
     private final VirtualTime.Machine machine;
     private final ScriptedNetwork network;
+    private final List<Line> lines = new ArrayList<>();
 
     VirtualProxy(ClientFixture fixture) {
         this.machine = fixture.time.machine();
@@ -52,6 +55,11 @@ final class VirtualProxy implements Dialer {
         return Future.succeededFuture();
     }
 
+    /** The replicas of all channels ask their client to leave. */
+    void drain() {
+        lines.forEach(each -> machine.execute(() -> each.say(JsonObject.of("drain", true))));
+    }
+
     private final class Line implements Wire {
         private final Address replica;
         private final Listener listener;
@@ -63,6 +71,7 @@ final class VirtualProxy implements Dialer {
 
         void begin() {
             open++;
+            lines.add(this);
             listener.opened(this);
             say(JsonObject.of("hello", JsonObject.of("windowBytes", 1 << 24, "maxRequests", 4_096)));
         }
