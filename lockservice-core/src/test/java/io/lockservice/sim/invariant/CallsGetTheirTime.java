@@ -18,7 +18,8 @@ import java.util.Set;
  * while so many others were executed that the cell no longer knows whether it was executed. After a stall, a call may
  * have arrived at any time since the last step.
  *
- * <p>The exception is a call that was executed, whose answer was lost, and whose outcome the cell has forgotten since.
+ * <p>The exception is a call whose answer was lost, and whose outcome the cell has forgotten since. The leader cannot distinguish that from
+ * a call whose first copy was lost on the way to the leader.
  */
 public final class CallsGetTheirTime implements Observer {
     private static final long STOPPED_NANOS = 250_000_000;
@@ -29,12 +30,16 @@ public final class CallsGetTheirTime implements Observer {
     /** By replica and call: when the call times out, on the replica's clock. */
     private final Map<Integer, Map<Long, Long>> deadlines = new HashMap<>();
 
-    /** By replica: its calls for which a leader has sent the outcome. */
-    private final Map<Integer, Set<Long>> executed = new HashMap<>();
+    /** By replica: its calls for which a leader has sent the outcome, or whose first copy was lost. */
+    private final Map<Integer, Set<Long>> excused = new HashMap<>();
+
+    /** By replica and call: how many copies the replica has forwarded. Absent once a copy has arrived. */
+    private final Map<Integer, Map<Long, Integer>> forwarded = new HashMap<>();
 
     @Override
     public void crashed(Host host) {
-        executed.remove(host.id());
+        forwarded.remove(host.id());
+        excused.remove(host.id());
         deadlines.remove(host.id());
         steppedNanos.remove(host.id());
     }
@@ -48,6 +53,15 @@ public final class CallsGetTheirTime implements Observer {
         for (Input input : inputs) {
             if (input instanceof Input.Called called) {
                 open.put(called.callId(), sinceNanos + called.timeoutMs() * 1_000_000);
+                copiesOf(host.id()).put(called.callId(), 0);
+            } else if (input instanceof Input.Received received
+                    && received.message() instanceof Message.Forward forward) {
+                long callId = forward.requestId().callId();
+                Integer copies = copiesOf(received.from()).remove(callId);
+                if (copies != null && copies > 1) {
+                    excused.computeIfAbsent(received.from(), id -> new HashSet<>())
+                            .add(callId);
+                }
             }
         }
         for (Effect effect : effects) {
@@ -55,14 +69,16 @@ public final class CallsGetTheirTime implements Observer {
                     && send.message() instanceof Message.ForwardAnswer sent
                     && (!(sent.answer().reply() instanceof Reply.Failed refused)
                             || refused.problem().code().kept())) {
-                executed.computeIfAbsent(send.to(), id -> new HashSet<>()).add(sent.callId());
+                excused.computeIfAbsent(send.to(), id -> new HashSet<>()).add(sent.callId());
+            } else if (effect instanceof Effect.Send send && send.message() instanceof Message.Forward forward) {
+                copiesOf(host.id()).computeIfPresent(forward.requestId().callId(), (id, copies) -> copies + 1);
             } else if (effect instanceof Effect.Respond respond) {
-                boolean wasExecuted = executed.computeIfAbsent(host.id(), id -> new HashSet<>())
+                boolean isExcused = excused.computeIfAbsent(host.id(), id -> new HashSet<>())
                         .remove(respond.callId());
                 Long deadline = open.remove(respond.callId());
                 boolean isGivenUp = respond.answer().reply() instanceof Reply.Failed failed
                         && failed.problem().code().isUnanswered()
-                        && !(wasExecuted && failed.problem().detail().contains("no longer known"))
+                        && !(isExcused && failed.problem().detail().contains("no longer known"))
                         // Version 1 cannot send a call again under a new number, and gets this code instead.
                         && Feature.RENUMBERING.isKnownTo(host.version());
                 Violation.unless(
@@ -74,5 +90,9 @@ public final class CallsGetTheirTime implements Observer {
                         respond.answer());
             }
         }
+    }
+
+    private Map<Long, Integer> copiesOf(int replica) {
+        return forwarded.computeIfAbsent(replica, id -> new HashMap<>());
     }
 }

@@ -15,6 +15,7 @@ import io.lockservice.replica.Message;
 import io.lockservice.request.ImplicitSession;
 import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Observer;
+import io.lockservice.sim.cluster.ProductionReplica;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -111,13 +112,21 @@ final class NoGrowthWithoutRoom implements Observer {
             // Reports about the replica's own disk do not expire.
             process.told.put(host.id(), new Told(changed.room(), null));
         } else if (input instanceof Input.Received received && received.message() instanceof Message.Room said) {
-            process.told.put(received.from(), new Told(said.room(), nowNanos));
+            if (!isTooOld(host, received.version())) {
+                process.told.put(received.from(), new Told(said.room(), nowNanos));
+            }
         } else if (input instanceof Input.Received received
                 && received.message() instanceof Message.Forward forward
                 && grows(forward.call())) {
             Set<Call> came = process.lacksRoom(nowNanos) ? process.cameWithout : process.cameWithRoom;
             came.add(Call.of(forward.requestId()));
         }
+    }
+
+    /** After an upgrade is finished, a replica ignores the messages of earlier versions. */
+    private static boolean isTooOld(Host host, int version) {
+        return host.subject() instanceof ProductionReplica running
+                && version < running.replica().state().level().oldest();
     }
 
     private void noteNewest(RequestId requestId) {
