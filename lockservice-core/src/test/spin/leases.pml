@@ -65,19 +65,19 @@ mtype = { Idle, Sending, Arrived, Parked, Released }
 
 typedef Replica {
     mtype role = Follower;
-    byte promised, given, leaseHolder, leaseRest; // Acceptor. `given` is its journaledPromise, here always on disk
+    byte promised, given, leaseHolder, leaseRest; // Acceptor. `given` is the promise on its disk
 
     // Rounds. The leader answers each round itself, so one follower makes a majority.
     byte roundAge;                    // of the last Heartbeat
     byte answerRest, grantedRest;     // the best lease that is on its way, and the best that has arrived
-    bool hasQuorum;                   // a Promise, or the Accepted for StartEpoch, is on its way
+    bool hasQuorum;                   // the Accepted for StartEpoch is on its way
 
     byte sessionRest; bool isEnding   // Leases
 }
 Replica replicas[REPLICAS];
 
 // What was sent under one number. It stays for ever, so it arrives at any time, any number of times, or never.
-typedef Sent { bool prepares, heartbeats, knowsAllBefore, resigns, expires }
+typedef Sent { bool prepares, promises, heartbeats, knowsAllBefore, resigns, expires }
 Sent network[NUMBERS];
 
 byte epoch;     // the number of the last StartEpoch in the log
@@ -119,10 +119,11 @@ inline grant(leader, ms) {
     me.leaseHolder = leader
 }
 
-// Leadership.campaign
+// Leadership.campaign. Prepare leaves before this promise is durable, so a crash lets the replica issue the number again.
 inline campaign() {
     printf("r%d campaigns with %d\n", self, number);
-    promise(true);
+    REACH(sent.promises, NumberIsIssuedAgainAfterAPromise);
+    promise(false);
     me.role = Candidate;
     sent.prepares = true
 }
@@ -132,18 +133,18 @@ inline campaign() {
 inline prepare() {
     printf("r%d promises %d\n", self, number);
     promise(true);
-    IF(isActive(proposer) && proposer.role == Candidate, proposer.hasQuorum = true)
+    IF(proposer.given < number || isActive(proposer) && proposer.role == Candidate, sent.promises = true)
 }
 
 // Leadership.leadIfPrepared. A candidate that has missed two changes of members can win with the promises of former voters alone.
 // It is then Outdated: it sends heartbeats, but gives up before it knows all that was chosen. members.pml shows both.
 inline lead() {
-    me.role = (me.hasQuorum -> Elected : Outdated);
+    me.role = (sent.promises -> Elected : Outdated);
     printf("r%d leads with %d\n", self, number);
-    IF(!me.hasQuorum, printf("only former voters have elected it\n"));
+    IF(!sent.promises, printf("only former voters have elected it\n"));
     sent.heartbeats = true;
-    sent.knowsAllBefore = me.hasQuorum;
-    me.hasQuorum = false
+    sent.knowsAllBefore = sent.promises;
+    sent.promises = false
 }
 
 // Leader.sendHeartbeats
@@ -314,7 +315,8 @@ active [PROCESSES] proctype step() {
     do
     :: STEP(self == from && number > me.promised && (willing || !RULE(KeepOwnLease)), campaign())
     :: STEP(self != from && sent.prepares && mayPromise, prepare())
-    :: STEP(iAm(Candidate), lead())
+    :: STEP(iAm(Candidate) && me.given < number, printf("r%d syncs its promise\n", self); me.given = number)
+    :: STEP(iAm(Candidate) && me.given == number, lead())
     :: STEP(PER_REPLICA && leads(me), beat())
     :: STEP(mayAdopt, heartbeat(LEASE_MS))
     :: STEP(mayAdopt, heartbeat(LEASE_MS / 2))

@@ -18,6 +18,7 @@ mtype = {
     PromiseWhenDurable,  // rivals: promises before it is durable
     AcceptedWhenDurable, // rivals: says accepted before it is durable
     OwnVoteWhenDurable,  // rivals: a leader counts its own vote before it is durable
+    LeadWhenDurable,     // rivals: leads before its own promise is durable
     RecoverPromise,      // rivals: forgets its promise at a restart
     PromiseOfThisNumber, // return: counts a promise of another number
     VoteOfThisNumber,    // again: counts a vote for another number
@@ -42,7 +43,7 @@ typedef Replica {
     short log[SLOTS], journal[SLOTS];
 
     // The Promise that will reach this candidate first. With its own, that is a majority.
-    bool hasPromise;
+    byte promiseOf;        // its number, 0 if there is no Promise
     byte promiseHeldBy;    // the acceptor, while the answer waits in its Outbox
     byte promisedSlot;     // the acceptor's chosen prefix
     short highest[SLOTS];  // its entries after that prefix. The election adds the candidate's own
@@ -54,11 +55,11 @@ typedef Replica {
 Replica replicas[REPLICAS];
 
 // What was sent under one number. It stays for ever, so it arrives at any time, any number of times, or never.
-typedef Sent { byte value[SLOTS]; byte chosenSlot }
+typedef Sent { bool prepares; byte value[SLOTS]; byte chosenSlot }
 Sent network[NUMBERS];
 
 short chosen[SLOTS]; // the first entry that any replica took for chosen
-hidden byte s, r;
+hidden byte s, r, proposed;
 
 // Learner.choose
 inline choose() {
@@ -68,13 +69,19 @@ inline choose() {
     me.chosenSlot++
 }
 
-// Leadership.giveUp. Answers to the old number will be ignored, so the model drops them now.
+// A replica may issue a number again until that number is durable. So a Promise can outlive a crash of its candidate, and count for the
+// next campaign. The model drops a Promise once it can no longer count.
+#define mayCount(replica, n) (replica.durablyPromised < n || replica.role == Candidate && replica.promised == n)
+inline dropPromise(replica) {
+    replica.promiseOf = 0; replica.promiseHeldBy = 0; replica.promisedSlot = 0;
+    for (s : 0 .. SLOTS - 1) { replica.highest[s] = 0 }
+}
+
+// Leadership.giveUp. Votes for the old number will be ignored, so the model drops them now.
 inline giveUp() {
-    IF(RULE(PromiseOfThisNumber) || !me.hasPromise,
-        me.hasPromise = false; me.promiseHeldBy = 0; me.promisedSlot = 0;
-        for (s : 0 .. SLOTS - 1) { me.highest[s] = 0 });
-    IF(RULE(VoteOfThisNumber), for (s : 0 .. SLOTS - 1) { me.votes[s] = 0; me.heldVotes[s] = 0 });
     me.role = Follower;
+    IF(!me.promiseOf || RULE(PromiseOfThisNumber) && !mayCount(me, me.promiseOf), dropPromise(me));
+    IF(RULE(VoteOfThisNumber), for (s : 0 .. SLOTS - 1) { me.votes[s] = 0; me.heldVotes[s] = 0 });
     me.nextSlot = 0
 }
 
@@ -83,33 +90,36 @@ inline promise() {
     IF(number > me.promised, giveUp(); me.promised = number)
 }
 
-// Leadership.campaign. The others get Prepare once this promise is durable.
+// Leadership.campaign. Prepare leaves before this promise is durable.
 inline campaign() {
     printf("r%d campaigns with %d\n", self, number);
+    REACH(me.promiseOf == number, NumberIsIssuedAgainAfterAPromise);
     promise();
-    me.role = Candidate
+    me.role = Candidate;
+    sent.prepares = true
 }
 
 // Acceptor.prepare. A promise has no entries for the slots that the acceptor knows to be chosen.
 inline prepare() {
     printf("r%d promises %d\n", self, number);
     promise();
-    IF(isActive(proposer) && proposer.role == Candidate,
-        proposer.hasPromise = true;
+    IF(mayCount(proposer, number) && proposer.role != Elected && proposer.role != Proposing,
+        proposer.promiseOf = number;
         proposer.promiseHeldBy = (RULE(PromiseWhenDurable) -> self : 0);
         proposer.promisedSlot = me.chosenSlot;
         for (s : 0 .. SLOTS - 1) { proposer.highest[s] = (s < me.chosenSlot -> 0 : me.log[s]) })
 }
 
 // Leadership.leadIfPrepared and Proposer.consider
-#define isPrepared (me.durablyPromised == number && !me.promiseHeldBy && isQuorum(1 + me.hasPromise))
+#define hasPromise (me.promiseOf == number || me.promiseOf && !RULE(PromiseOfThisNumber))
+#define isPrepared ((me.durablyPromised == number || !RULE(LeadWhenDurable)) && !me.promiseHeldBy && isQuorum(1 + hasPromise))
 inline lead() {
     printf("r%d is elected with %d\n", self, number);
     for (s : me.chosenSlot .. SLOTS - 1) {
         REACH(me.log[s] && me.highest[s] && valueOf(me.log[s]) != valueOf(me.highest[s]), PromisesDisagree);
         IF(me.log[s] && (!me.highest[s] || (me.log[s] > me.highest[s]) == RULE(ProposeHighest)), me.highest[s] = me.log[s])
     }
-    me.hasPromise = false;
+    me.promiseOf = 0;
     me.role = Elected
 }
 
@@ -118,7 +128,9 @@ inline lead() {
 #define next max(me.nextSlot, me.chosenSlot)
 inline open() {
     s = next;
-    sent.value[s] = (me.highest[s] && RULE(ProposeAccepted) -> valueOf(me.highest[s]) : number);
+    proposed = (me.highest[s] && RULE(ProposeAccepted) -> valueOf(me.highest[s]) : number);
+    assert(!sent.value[s] || sent.value[s] == proposed); // one number has one value for a slot
+    sent.value[s] = proposed;
     printf("r%d proposes %d for slot %d under %d\n", self, sent.value[s], s + 1, number);
     REACH(s > me.chosenSlot && me.highest[s] && sent.value[s - 1] == number, GapIsFilled);
     REACH(chosen[s] && numberOf(chosen[s]) < number, ChosenValueIsProposedAgain);
@@ -177,8 +189,7 @@ inline emptyOutbox(isSent) {
     for (r : 0 .. REPLICAS - 1) {
         IF(replicas[r].promiseHeldBy == self,
             replicas[r].promiseHeldBy = 0;
-            replicas[r].hasPromise = isSent;
-            IF(!isSent, replicas[r].promisedSlot = 0; for (s : 0 .. SLOTS - 1) { replicas[r].highest[s] = 0 }));
+            IF(!isSent, dropPromise(replicas[r])));
         for (s : 0 .. SLOTS - 1) {
             IF(isSent, replicas[r].votes[s] = replicas[r].votes[s] | (replicas[r].heldVotes[s] & only(self)));
             replicas[r].heldVotes[s] = replicas[r].heldVotes[s] & ~only(self)
@@ -189,6 +200,7 @@ inline emptyOutbox(isSent) {
 inline sync() {
     printf("r%d syncs\n", self);
     me.durablyPromised = me.promised;
+    IF(me.promiseOf && RULE(PromiseOfThisNumber) && !mayCount(me, me.promiseOf), dropPromise(me));
     for (s : 0 .. SLOTS - 1) { me.journal[s] = me.log[s] }
     emptyOutbox(true)
 }
@@ -209,7 +221,7 @@ inline crash(recordedSlot) {
 active [PROCESSES] proctype step() {
     do
     :: STEP(self == from && number > me.promised, campaign())
-    :: STEP(self != from && proposer.durablyPromised >= number && number >= me.promised, prepare())
+    :: STEP(self != from && sent.prepares && number >= me.promised, prepare())
     :: STEP(iAm(Candidate) && isPrepared, lead())
     :: STEP((iAm(Elected) && isCaughtUp || iAm(Proposing)) && next < SLOTS, open())
     :: STEP(mayAccept(0), accept(0))

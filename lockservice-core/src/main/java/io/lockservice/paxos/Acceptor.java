@@ -3,6 +3,7 @@ package io.lockservice.paxos;
 import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_PIPELINE_SLOTS;
+import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
 import io.lockservice.check.Check;
 import io.lockservice.log.LogEntry;
@@ -54,6 +55,7 @@ final class Acceptor {
     private ProposalNumber journaledPromise = ProposalNumber.NONE;
 
     private ProposalNumber durablyPromised = ProposalNumber.NONE;
+    private long electionEndsAtNanos;
     private final LeaseLength leaseLength;
     private long grantedLeaseMs;
     private int leaseHolder;
@@ -70,6 +72,11 @@ final class Acceptor {
     /** The largest number that this acceptor has promised or accepted. */
     ProposalNumber promised() {
         return promised;
+    }
+
+    /** Whether the last promise still waits for the disk, or is so recent that its candidate may not have announced its election yet. */
+    boolean isInElection(long nowNanos) {
+        return !durablyPromised.equals(journaledPromise) || nowNanos - electionEndsAtNanos < 0;
     }
 
     /** Recovers a promise from the journal. */
@@ -100,6 +107,7 @@ final class Acceptor {
      * for another {@code earlierLeaseMs}.
      */
     void finishRecovery(long earlierLeaseMs, long nowNanos) {
+        electionEndsAtNanos = nowNanos;
         if (promised.isAbove(journaledPromise)) {
             // The journal has an entry with a higher proposal number than its last promise. The proposer of either one
             // may hold the lease, because up to version 8, an acceptor could grant a lease without journaling a
@@ -160,7 +168,10 @@ final class Acceptor {
             rejectBelow(number);
             journaledPromise = number;
             persistPromise();
-            host.whenDurable(() -> durablyPromised = number);
+            host.whenDurable(() -> {
+                durablyPromised = number;
+                electionEndsAtNanos = host.nowNanos() + 2 * settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000;
+            });
         }
     }
 

@@ -1,11 +1,15 @@
 package io.lockservice.paxos;
 
+import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
 import io.lockservice.log.Configuration;
 import io.lockservice.settings.Settings;
 
-/** One campaign: collects promises, in chunks, until a majority has promised, including this replica's own acceptor. */
+/**
+ * One campaign: collects promises, in chunks, until a majority has promised, including this replica's own acceptor. A campaign has no
+ * timeout, because a promise takes as long as a sync.
+ */
 final class Candidate {
     private final Configuration configuration;
     private final int self;
@@ -13,7 +17,6 @@ final class Candidate {
     private final PaxosHost host;
     private final Acceptor acceptor;
     private final Proposer proposer;
-    private long askedNanos;
     private long promisedNanos;
     private long prepareNanos;
 
@@ -36,29 +39,18 @@ final class Candidate {
         return proposer;
     }
 
-    /** Restarts the timeouts while this replica's own promise is not durable yet, because a slow disk may take any time. */
-    void waitForDisk(long nowNanos) {
+    /** Sends the first {@code Prepare} to the other voters. */
+    void start(long nowNanos) {
         promisedNanos = nowNanos;
-        prepareNanos = nowNanos;
+        sendPrepares(nowNanos);
     }
 
-    /**
-     * This replica's own promise is durable, so the other replicas may see the number: it can never be issued again.
-     * Returns the last known time at which the promise was not durable yet.
-     */
-    long start() {
+    /** Counts the promise of this replica's own acceptor, which must be durable. */
+    void countOwnPromise() {
         while (proposer.isWaitingFor(self)) {
             long fromSlot = proposer.prepareFor(self).fromSlot();
             proposer.promise(self, acceptor.buildPromiseReply(proposer.number(), fromSlot));
         }
-        askedNanos = prepareNanos;
-        sendPrepares(prepareNanos);
-        return prepareNanos;
-    }
-
-    /** When this candidate first asked for promises. With those of a majority it knows everything that was chosen before. */
-    long askedNanos() {
-        return askedNanos;
     }
 
     /** Handles a promise, or a chunk of one. Returns whether it was new. */
@@ -78,17 +70,19 @@ final class Candidate {
         return proposer.isPrepared() && !proposer.isWaitingFor(self);
     }
 
-    /** Repeats requests for missing promises. Returns false if the campaign failed: no promise arrived for {@code patienceNanos}. */
-    boolean tick(long patienceNanos, long nowNanos) {
-        if (proposer.isWaitingFor(self)) {
-            // A new number would have to wait for the disk too.
-            waitForDisk(nowNanos);
-        } else if (nowNanos - promisedNanos >= patienceNanos && !isPromiseOnItsWay()) {
-            return false;
-        } else if (nowNanos - prepareNanos >= settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000) {
+    /**
+     * Whether this candidate still repeats its {@code Prepare}. The repeats stop after a lease without a promise, because each one delays
+     * the campaigns of the other replicas.
+     */
+    boolean isAsking(long nowNanos) {
+        return nowNanos - promisedNanos < settings.get(PAXOS_LEASE_MS) * 1_000_000 || isPromiseOnItsWay();
+    }
+
+    /** Repeats the requests for missing promises if that is due. */
+    void tick(long nowNanos) {
+        if (nowNanos - prepareNanos >= settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000) {
             sendPrepares(nowNanos);
         }
-        return true;
     }
 
     /** A chunk of a promise may need longer than a lease on a slow line. */

@@ -1,7 +1,6 @@
 package io.lockservice.paxos;
 
 import static io.lockservice.settings.Setting.PAXOS_ELECTION_JITTER_MS;
-import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
 import io.lockservice.log.ProposalNumber;
@@ -19,9 +18,6 @@ final class Election {
     /** Longest delay until the next probe if an acceptor refused because of its lease to another leader. */
     private static final long PROBE_AGAIN_MS = 50;
 
-    /** A campaign waits at most this many leases for a promise. Meanwhile it keeps the others from their own campaigns. */
-    private static final int MOST_PATIENT_LEASES = 16;
-
     private final Membership membership;
     private final int self;
     private final Settings settings;
@@ -34,7 +30,6 @@ final class Election {
     private long firstProbeId;
 
     private boolean probing;
-    private int patientLeases = 1;
     private ProposalNumber highest = ProposalNumber.NONE;
 
     Election(Membership membership, int self, Settings settings, RandomGenerator random) {
@@ -71,21 +66,6 @@ final class Election {
     /** The number that this replica issues next, larger than all seen so far. */
     ProposalNumber nextNumber() {
         return highest.next(self);
-    }
-
-    /** How long the next campaign waits for a promise. */
-    long patienceNanos() {
-        return patientLeases * settings.get(PAXOS_LEASE_MS) * 1_000_000;
-    }
-
-    /** A campaign has waited in vain. The disks of the willing replicas may only be slow, so the next one waits four times as long. */
-    void timedOut() {
-        patientLeases = Math.min(MOST_PATIENT_LEASES, 4 * patientLeases);
-    }
-
-    /** The cell has a leader, so the next campaign waits for one lease again. */
-    void settled() {
-        patientLeases = 1;
     }
 
     /** The time until the next probe, {@link Long#MAX_VALUE} if this replica may not lead. */

@@ -77,6 +77,7 @@ final class Leader {
     private final TreeMap<Long, OpenSlot> openSlots = new TreeMap<>();
     private final CommandQueue queue;
     private final long electedAtNanos;
+    private @Nullable OpenSlot lastChosen;
     private long chosenSlot;
     private long nextSlot;
     private boolean proposing;
@@ -110,8 +111,8 @@ final class Leader {
         this.chosenSlot = parts.chosenSlot();
         this.electedAtNanos = nowNanos;
         this.lastCatchUpProgressAtNanos = nowNanos;
-        this.rounds = new Rounds(membership, self, settings, parts.sureNanos(), nowNanos);
-        this.unconfirmed = new Silence(parts.sureNanos());
+        this.rounds = new Rounds(membership, self, settings, nowNanos);
+        this.unconfirmed = new Silence(nowNanos);
         this.followers = new Followers(membership, self);
         updateFollowers(nowNanos);
     }
@@ -194,12 +195,8 @@ final class Leader {
         return followers.learnersCaughtUp(chosenSlot);
     }
 
-    /**
-     * The Paxos roles of this replica, and the state with which a new leader starts.
-     *
-     * @param sureNanos when this replica, as a candidate, first asked for promises. No later leader can have been elected before that time
-     */
-    record Parts(Acceptor acceptor, Learner learner, Proposer proposer, long chosenSlot, long sureNanos) {}
+    /** The Paxos roles of this replica, and the state with which a new leader starts. */
+    record Parts(Acceptor acceptor, Learner learner, Proposer proposer, long chosenSlot) {}
 
     ProposalNumber number() {
         return number;
@@ -356,7 +353,8 @@ final class Leader {
         slot.votes.add(voter);
         while (!openSlots.isEmpty()
                 && membership.configuration().isQuorum(openSlots.firstEntry().getValue().votes)) {
-            LogEntry chosen = openSlots.pollFirstEntry().getValue().entry;
+            lastChosen = openSlots.pollFirstEntry().getValue();
+            LogEntry chosen = lastChosen.entry;
             Check.that(chosen.slot() == chosenSlot + 1, "slots are chosen in order", chosen.slot(), chosenSlot);
             chosenSlot++;
             if (chosenSlot == openReconfigurationSlot) {
@@ -514,9 +512,7 @@ final class Leader {
     }
 
     private long nanosUntilCutOff(long nowNanos) {
-        // The silence counts from the request for promises, which slow disks may have held up for longer than this
-        // limit.
-        long silentNanos = Math.min(silenceOfMajority().countedNanos(nowNanos), nowNanos - electedAtNanos);
+        long silentNanos = silenceOfMajority().countedNanos(nowNanos);
         return settings.get(PAXOS_LEASE_MS) * 2_000_000 + 1 - silentNanos;
     }
 
@@ -567,6 +563,25 @@ final class Leader {
     /** Whether a proposed slot still waits for a majority. */
     boolean hasOpenSlots() {
         return !openSlots.isEmpty();
+    }
+
+    /** See {@link Leadership#acceptingFollowers}. */
+    Set<Integer> acceptingFollowers(long nowNanos) {
+        Set<Integer> voters = new TreeSet<>();
+        if (lastChosen != null && nowNanos - lastChosen.sentAtNanos < settings.get(PAXOS_LEASE_MS) * 1_000_000) {
+            voters.addAll(lastChosen.votes);
+        } else if (hasOpenSlots()) {
+            voters.addAll(openSlots.firstEntry().getValue().votes);
+        }
+        voters.remove(self);
+        return voters;
+    }
+
+    /** Proposes the next slot unless a slot is open. The value is a no-op, unless phase 1 has found a value for the slot. */
+    void proposeNoOpIfIdle(long nowNanos) {
+        if (proposing && !hasOpenSlots()) {
+            openSlot(proposer.valueFor(nextSlot), nowNanos);
+        }
     }
 
     /** Whether {@code replica} is a voter that responds and has nearly the whole log. */

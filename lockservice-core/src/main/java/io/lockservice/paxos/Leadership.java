@@ -13,6 +13,7 @@ import io.lockservice.log.LogWindow;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.settings.Settings;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether this replica follows, campaigns or leads. */
@@ -25,9 +26,6 @@ public final class Leadership {
 
     /** Acceptors refuse a candidate that lacks more slots than this, because it would have to catch up before it could lead. */
     private static final long MOST_BEHIND_SLOTS = 1_000;
-
-    /** Upper bound for the time that a heartbeat reports, to prevent an overflow. */
-    private static final long MOST_UNSURE_MS = 365L * 86_400_000;
 
     /** Each pause counts as this much silence. Otherwise replicas whose every step is late would never replace a dead leader. */
     private static final long COUNTED_OF_PAUSE_NANOS = 50_000_000;
@@ -110,9 +108,7 @@ public final class Leadership {
             }
             host.send(from, new PaxosMessage.ProbeAnswer(probe.probeId(), willing, acceptor.promised()));
         } else if (message instanceof PaxosMessage.ProbeAnswer answer) {
-            if (election.answered(from, answer, host.lines().delayNanos(from), nowNanos)
-                    && leader == null
-                    && candidacy == null) {
+            if (election.answered(from, answer, host.lines().delayNanos(from), nowNanos) && mayCampaign(nowNanos)) {
                 campaign(nowNanos);
             }
         } else if (message instanceof PaxosMessage.Prepare prepare) {
@@ -182,11 +178,8 @@ public final class Leadership {
             } else {
                 leader.tick(nowNanos);
             }
-        } else if (candidacy != null) {
-            if (!candidacy.tick(election.patienceNanos(), nowNanos)) {
-                election.timedOut();
-                giveUp(nowNanos);
-            }
+        } else if (candidacy != null && candidacy.isAsking(nowNanos)) {
+            candidacy.tick(nowNanos);
         } else if (election.isDue(nowNanos)) {
             probe(nowNanos);
         }
@@ -210,16 +203,33 @@ public final class Leadership {
         unsyncedRoomBytes = bytes;
     }
 
-    /**
-     * Whether this replica could give {@code candidate} a promise soon. A promise needs the disk. An election that stalled disks cannot
-     * finish would only depose a leader that is late for a moment.
-     */
+    /** Whether this replica could give {@code candidate} a promise soon. */
     private boolean isWilling(int candidate, long nowNanos) {
-        return acceptor.mayPromiseTo(candidate, nowNanos) && !host.isDiskStalled();
+        return acceptor.mayPromiseTo(candidate, nowNanos) && !opposesCampaigns(nowNanos);
+    }
+
+    /**
+     * Whether this replica neither starts nor supports a new campaign. There are two reasons:
+     *
+     * <ul>
+     *   <li>An election is in progress. A new campaign would restart that election, including its syncs.
+     *   <li>The disk is stalled, and could not finish an election. A campaign would only depose a leader that is late for a moment.
+     * </ul>
+     */
+    private boolean opposesCampaigns(long nowNanos) {
+        return acceptor.isInElection(nowNanos) || host.isDiskStalled();
+    }
+
+    private boolean mayCampaign(long nowNanos) {
+        return leader == null && (candidacy == null || !candidacy.isAsking(nowNanos));
     }
 
     private void probe(long nowNanos) {
-        PaxosMessage.Probe probe = election.probe(isWilling(self, nowNanos), log.chosenSlot(), nowNanos);
+        if (opposesCampaigns(nowNanos)) {
+            election.postpone(0, nowNanos);
+            return;
+        }
+        PaxosMessage.Probe probe = election.probe(acceptor.mayPromiseTo(self, nowNanos), log.chosenSlot(), nowNanos);
         if (election.isWon()) {
             campaign(nowNanos);
             return;
@@ -228,8 +238,8 @@ public final class Leadership {
     }
 
     /**
-     * Starts phase 1 with a new number. This replica's own promise is durable before any other replica sees the number,
-     * so the number is never issued twice.
+     * Starts phase 1 with a new number, in parallel with the sync of this replica's own promise. After a crash, this replica may issue
+     * the same number again. That is safe, because it leads, and so proposes, only once its own promise is durable.
      */
     private void campaign(long nowNanos) {
         if (!membership.isVoter()) {
@@ -245,12 +255,14 @@ public final class Leadership {
         election.seen(proposer.number());
         Candidate candidate = new Candidate(membership.configuration(), self, settings, host, acceptor, proposer);
         candidacy = candidate;
-        candidate.waitForDisk(nowNanos);
+        election.postpone(settings.get(PAXOS_RETRANSMIT_MS), nowNanos);
         known.forgetSilent(nowNanos);
         acceptor.promise(proposer.number());
+        candidate.start(nowNanos);
         host.whenDurable(() -> {
             if (candidacy == candidate) {
-                leadIfPrepared(candidate, candidate.start());
+                candidate.countOwnPromise();
+                leadIfPrepared(candidate, host.nowNanos());
             }
         });
     }
@@ -269,13 +281,12 @@ public final class Leadership {
         Proposer proposer = candidate.proposer();
         candidacy = null;
         known.elected(proposer.number());
-        election.settled();
         leader = new Leader(
                 membership,
                 self,
                 settings,
                 host,
-                new Leader.Parts(acceptor, learner, proposer, log.chosenSlot(), candidate.askedNanos()),
+                new Leader.Parts(acceptor, learner, proposer, log.chosenSlot()),
                 nowNanos);
         leader.sendHeartbeats(nowNanos);
         if (proposer.chosenSlot() > log.chosenSlot()) {
@@ -334,7 +345,6 @@ public final class Leadership {
             giveUp(nowNanos);
         }
         known.heard(number, nowNanos);
-        election.settled();
         election.awaitLease(acceptor.leaseRemainingNanos(nowNanos), nowNanos);
         learner.chosenUpTo(from, number, chosenSlot, nowNanos);
     }
@@ -344,11 +354,24 @@ public final class Leadership {
      * certain to lead.
      */
     void heard(PaxosMessage.Heartbeat heartbeat, long nowNanos) {
-        if (!heartbeat.knowsAllBefore()) {
-            return;
+        if (heartbeat.knowsAllBefore()) {
+            long unsureMs = Math.min(heartbeat.unsureMs(), Rounds.LONG_AGO_NANOS / 1_000_000);
+            noteAge(heartbeat.chosenSlot(), unsureMs * 1_000_000, nowNanos);
         }
-        long sureNanos = nowNanos - Math.min(heartbeat.unsureMs(), MOST_UNSURE_MS) * 1_000_000;
-        age.told(heartbeat.chosenSlot(), sureNanos, log.chosenSlot());
+    }
+
+    /** Records how recent this replica's knowledge is, if it leads. */
+    private void noteOwnAge(long nowNanos) {
+        if (leader != null && leader.knowsSlotsOfEarlierTerms()) {
+            noteAge(log.chosenSlot(), leader.nanosWithoutLease(nowNanos), nowNanos);
+        }
+    }
+
+    /** No slot after {@code slot} was chosen {@code unsureNanos} ago. Ignored if the leader does not know such a time. */
+    private void noteAge(long slot, long unsureNanos, long nowNanos) {
+        if (unsureNanos < Rounds.LONG_AGO_NANOS) {
+            age.told(slot, nowNanos - unsureNanos, log.chosenSlot());
+        }
     }
 
     /** Becomes a follower, and waits before it probes again. A leader was outbid, unless the caller has noted another reason. */
@@ -358,9 +381,7 @@ public final class Leadership {
         if (leader != null) {
             known.forget("another replica has called an election; no majority had answered for "
                     + leader.silenceOfMajority().describe(nowNanos));
-            if (leader.knowsSlotsOfEarlierTerms()) {
-                age.told(log.chosenSlot(), nowNanos - leader.nanosWithoutLease(nowNanos), log.chosenSlot());
-            }
+            noteOwnAge(nowNanos);
             leader.retire();
             leader = null;
             host.stoppedLeading();
@@ -378,6 +399,21 @@ public final class Leadership {
     /** Whether this replica leads and sees {@code replica} as a voter that responds and has nearly the whole log. */
     public boolean canLead(int replica) {
         return leader != null && leader.canLead(replica);
+    }
+
+    /**
+     * The followers whose disks are known to work: those that have accepted a slot that was both proposed and chosen within the last
+     * lease. If there is no such slot, those that have accepted the oldest open slot. Empty if this replica does not lead.
+     */
+    public Set<Integer> acceptingFollowers(long nowNanos) {
+        return leader == null ? Set.of() : leader.acceptingFollowers(nowNanos);
+    }
+
+    /** Makes an idle leader propose a no-op, which tests the disks of the followers. */
+    public void proposeNoOpIfIdle(long nowNanos) {
+        if (leader != null) {
+            leader.proposeNoOpIfIdle(nowNanos);
+        }
     }
 
     /** The learners and observers that have nearly the whole log. Empty if this replica does not lead. */
@@ -509,9 +545,6 @@ public final class Leadership {
         age.distrustClock();
         if (leader != null) {
             leader.loseLease(nowNanos);
-        } else if (candidacy != null) {
-            // The acceptors that promised may have promised another candidate since.
-            giveUp(nowNanos);
         }
     }
 
@@ -525,9 +558,7 @@ public final class Leadership {
 
     /** Upper bound for the age of this replica's state in milliseconds, -1 if unknown. */
     public long stateAgeMs(long nowNanos) {
-        if (leader != null && leader.knowsSlotsOfEarlierTerms()) {
-            return leader.nanosWithoutLease(nowNanos) / 1_000_000;
-        }
+        noteOwnAge(nowNanos);
         age.chosen(log.chosenSlot());
         return age.ageMs(nowNanos);
     }

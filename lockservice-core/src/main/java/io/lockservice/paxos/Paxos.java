@@ -21,7 +21,7 @@ import java.util.random.RandomGenerator;
  * follower  --election due, majority willing-->  candidate   (phase 1 of a new number)
  * follower  --leader hands over to it--------->  candidate
  * candidate --majority promised--------------->  leader      (learns what was chosen, then phase 2)
- * candidate --higher number seen, no majority->  follower
+ * candidate --higher number seen-------------->  follower
  * leader    --higher number seen, cut off,
  *             steps down---------------------->  follower
  * </pre>

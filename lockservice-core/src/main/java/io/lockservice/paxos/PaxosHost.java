@@ -24,6 +24,9 @@ public interface PaxosHost {
         return Lines.FAST;
     }
 
+    /** The time of the current step. */
+    long nowNanos();
+
     /** Appends a record to the journal. */
     void persist(LogRecord record);
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Rounds {
     /** Stands for an unknown time since this leader was last certain to lead. Longer than any client accepts. */
-    private static final long LONG_AGO_NANOS = 365L * 86_400_000_000_000L;
+    static final long LONG_AGO_NANOS = 365L * 86_400_000_000_000L;
 
     private final Membership membership;
     private final int self;
@@ -33,20 +33,22 @@ final class Rounds {
     /** The end of the lease that each voter has granted, on the scale of rounds. */
     private final Map<Integer, Long> granted = new HashMap<>();
 
-    private long sureUntil;
+    private long sureUntil = -LONG_AGO_NANOS;
     private long firstRound = 1;
     private long lastRound;
     private @Nullable Configuration countedBy;
     private long confirmed;
     private long grantedUntil;
 
-    /** For a leader that starts at {@code nowNanos}. No other replica had replaced it by {@code sureNanos}. */
-    Rounds(Membership membership, int self, Settings settings, long sureNanos, long nowNanos) {
+    /**
+     * For a leader that starts at {@code nowNanos}. The leader is not certain to lead until a majority has answered a round. Its promises
+     * prove no point in time: they may answer a {@code Prepare} that an earlier process sent with the same number.
+     */
+    Rounds(Membership membership, int self, Settings settings, long nowNanos) {
         this.membership = membership;
         this.self = self;
         this.settings = settings;
         this.originNanos = nowNanos - 1;
-        this.sureUntil = sureNanos - originNanos;
     }
 
     /** The round for messages that are sent at {@code nowNanos}. */

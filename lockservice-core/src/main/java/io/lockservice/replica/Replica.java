@@ -317,9 +317,12 @@ public final class Replica {
     }
 
     private void checkDeadlines() {
-        // This comes first, because a heartbeat beside the resignation could renew the lease that keeps the successor
-        // out.
+        // Hand-overs come first, because a heartbeat in the same step could renew the lease that keeps the
+        // successor out.
         preferred.tick(lastSeen, nowNanos);
+        if (isDiskHung()) {
+            HungDisk.handOver(leadership, links, configuration(), nowNanos);
+        }
         paxos.tick(nowNanos);
         term.tick();
         checkpoints.tick(nowNanos);
@@ -350,6 +353,12 @@ public final class Replica {
 
     private boolean isDiskStalled() {
         return outbox.unsyncedNanos() >= settings.values().get(PAXOS_LEASE_MS) * 1_000_000;
+    }
+
+    /** Whether a record has waited for its sync for so long that a leader tries to hand over. */
+    public boolean isDiskHung() {
+        return outbox.unsyncedNanos()
+                >= HungDisk.AFTER_LEASES * settings.values().get(PAXOS_LEASE_MS) * 1_000_000;
     }
 
     private boolean hasLeader() {
@@ -689,6 +698,11 @@ public final class Replica {
         @Override
         public boolean readsLeases(int leader) {
             return versions.knows(leader, Feature.TOLD_LEASES);
+        }
+
+        @Override
+        public long nowNanos() {
+            return nowNanos;
         }
 
         @Override

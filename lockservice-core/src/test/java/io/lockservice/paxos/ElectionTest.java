@@ -111,6 +111,32 @@ class ElectionTest {
     }
 
     @Test
+    void aCandidateSendsPrepareAtOnceButLeadsOnlyWhenItsOwnPromiseIsDurable() {
+        PaxosFixture.Node former = cell.elect();
+        PaxosFixture.Node candidate = cell.node(former.id % 3 + 1);
+        candidate.holdJournal = true;
+        former.paxos.leadership().resign(candidate.id, "it stops", cell.nowNanos);
+        cell.run(100);
+        assertEquals(candidate.id, former.paxos.promised().replicaId());
+        assertEquals("candidate", candidate.paxos.leadership().role());
+        candidate.release();
+        assertTrue(candidate.leading);
+    }
+
+    /** The candidate never receives the promises, so it would repeat its Prepare forever. */
+    @Test
+    void aCandidateWithAHungDiskThatReceivesNothingDelaysTheElectionByOneLease() {
+        PaxosFixture.Node former = cell.elect();
+        PaxosFixture.Node candidate = cell.node(former.id % 3 + 1);
+        candidate.holdJournal = true;
+        cell.deliverOnly(sent -> sent.to() != candidate.id || sent.message() instanceof PaxosMessage.Resigned);
+        former.paxos.leadership().resign(candidate.id, "it stops", cell.nowNanos);
+        long resignedNanos = cell.nowNanos;
+        assertNotEquals(candidate.id, cell.elect().id);
+        assertTrue(cell.nowNanos - resignedNanos <= 1_600 * MS);
+    }
+
+    @Test
     void aVoteForAnEarlierNumberDoesNotCount() {
         PaxosFixture.Node leader = cell.elect();
         cell.run(100);
@@ -144,6 +170,7 @@ class ElectionTest {
         follower.receive(1, 1, new PaxosMessage.Heartbeat(number, 1, 0, 0, 0), 0);
         // A repeated Prepare moves the next probe to before the end of the lease.
         follower.receive(1, 1, new PaxosMessage.Prepare(number, 1), 0);
+        cell.node(3).release();
         follower.tick(600 * MS);
         assertEquals(2, cell.count(PaxosMessage.Probe.class));
         follower.receive(1, 1, new PaxosMessage.ProbeAnswer(1, true, number), 600 * MS);

@@ -4,6 +4,8 @@ import static io.lockservice.settings.Setting.PAXOS_HEARTBEAT_MS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.log.LogRecord;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -64,6 +66,31 @@ final class FreshStateTest {
         cell.deliverOnly(message -> true);
         cell.run(1_000);
         assertFresh(away);
+    }
+
+    /** A candidate that crashed before its own promise was durable issues the same number again. */
+    @Test
+    void aPromiseFromBeforeARestartDoesNotMakeTheStateFresh() {
+        PaxosFixture.Node former = cell.elect();
+        cell.run(1_000);
+        int id = former.id % 3 + 1;
+        List<LogRecord> durable = List.copyOf(cell.node(id).journal);
+        PaxosMessage resigned = new PaxosMessage.Resigned(former.paxos.promised(), id);
+        cell.deliverOnly(sent -> sent.to() != id || sent.message() instanceof PaxosMessage.Resigned);
+        former.paxos.leadership().resign(id, "it stops", cell.nowNanos);
+        cell.deliver();
+        PaxosMessage promise = new PaxosMessage.Promise(former.paxos.promised(), 2, List.of(), 0, 1);
+        cell.crash(id);
+        propose(cell.elect());
+
+        cell.node(id).journal.retainAll(durable);
+        PaxosFixture.Node restarted = cell.restart(id);
+        restarted.paxos.receive(former.id, former.id, resigned, cell.nowNanos);
+        restarted.paxos.receive(former.id, former.id, promise, cell.nowNanos);
+        restarted.release();
+        assertTrue(restarted.leading);
+        assertEquals(List.of(), restarted.applied());
+        assertEquals(-1, ageMs(restarted));
     }
 
     @Test

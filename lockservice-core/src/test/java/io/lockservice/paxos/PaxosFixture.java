@@ -53,6 +53,11 @@ final class PaxosFixture {
         }
 
         @Override
+        public long nowNanos() {
+            return nowNanos;
+        }
+
+        @Override
         public void persist(LogRecord record) {
             journal.add(record);
         }

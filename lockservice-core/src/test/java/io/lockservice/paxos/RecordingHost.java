@@ -32,6 +32,11 @@ final class RecordingHost implements PaxosHost {
     }
 
     @Override
+    public long nowNanos() {
+        return 0;
+    }
+
+    @Override
     public void send(int to, PaxosMessage message) {
         sent.add(message);
         if (message instanceof PaxosMessage.CatchUp) {

@@ -14,8 +14,8 @@ class RoundsTest {
     /** An origin close to the overflow of the monotonic clock. */
     private static final long START = Math.subtractExact(Long.MAX_VALUE, 50);
 
-    private final Rounds rounds = new Rounds(
-            new Membership(1, 1, Configurations.ofVoters(List.of(1, 2, 3))), 1, Settings.DEFAULT, START, START);
+    private final Rounds rounds =
+            new Rounds(new Membership(1, 1, Configurations.ofVoters(List.of(1, 2, 3))), 1, Settings.DEFAULT, START);
 
     @Test
     void withoutAnswersNothingIsConfirmed() {

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads and keep-alives need no disk, but an election needs a majority of them. So stalled disks must not cost the leader. */
 class SlowDisksTest {
-    private static final long STALL_MS = 20_000;
+    private static final long STALL_MS = 40_000;
     private static final Name FILE = Name.root(Conditions.CELL).child("file");
     private static final ClientCall WRITE =
             ClientCall.of(new Request.WriteFile(FILE, Content.EMPTY, Condition.NONE, false, false));
@@ -52,9 +52,9 @@ class SlowDisksTest {
     }
 
     @Test
-    void aLeaderWhoseDiskStallsStaysAndTheFollowersDecideItsWrites() {
+    void aLeaderWhoseDiskStallsBrieflyStaysAndTheFollowersDecideItsWrites() {
         stall(1);
-        for (int second = 0; second < 10; second++) {
+        for (int second = 0; second < 9; second++) {
             cell.hosts().forEach(host -> assertInstanceOf(Reply.Written.class, atOnce(host.id(), WRITE)));
             assertServesFor(1);
         }
@@ -66,13 +66,77 @@ class SlowDisksTest {
         stall(disks);
         assertServesFor(3);
         var write = cell.call(after(leader), WRITE, 2 * STALL_MS);
-        assertServesFor(10);
+        assertServesFor(30);
         assertNull(write.get());
 
         cell.run(STALL_MS);
         assertInstanceOf(
                 Reply.Written.class, Check.present(write.get(), "an answer").reply());
         assertEquals(leader, cell.leader());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLeaderWhoseDiskHangsHandsOverAfterTenLeases(boolean isIdle) {
+        stall(1);
+        assertInstanceOf(Reply.Written.class, atOnce(leader, WRITE));
+        for (int i = 0; i < 105; i++) {
+            if (!isIdle) {
+                cell.call(after(leader), WRITE, 5_000);
+            }
+            cell.run(100);
+        }
+        assertHandedOver();
+        assertEquals("its disk is hung", cell.status(leader).hiccups().leaderChangeReason());
+    }
+
+    /** The leader cannot commit, and keeps its lease through the other follower. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLeaderWhoseDiskHangsHandsOverIfItHasLostALink(boolean isOutgoing) {
+        cell.network().cut(isOutgoing ? leader : after(leader), isOutgoing ? after(leader) : leader);
+        stall(1);
+        cell.call(leader, WRITE, 5_000);
+        cell.run(10_500);
+        assertHandedOver();
+    }
+
+    /** The other disks stall while the cell is idle, so no replica can report the stall. */
+    @Test
+    void aLeaderWhoseDiskHangsStaysIfTheOtherDisksStallLater() {
+        stall(1);
+        assertInstanceOf(Reply.Written.class, atOnce(leader, WRITE));
+        assertServesFor(5);
+        stall(3);
+        assertServesFor(30);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5, 8})
+    void aLeaderWhoseDiskHangsStaysIfAFollowerHasDied(int afterSeconds) {
+        stall(1);
+        cell.call(leader, WRITE, 5_000);
+        cell.run(afterSeconds * 1_000L);
+        cell.crash(after(leader));
+        cell.run(30_000);
+        assertEquals(leader, cell.leader());
+    }
+
+    @Test
+    void aLeaderWhoseDiskHangsStaysIfTheFollowersCannotReachEachOther() {
+        cell.network().cut(after(leader), after(after(leader)));
+        stall(1);
+        cell.call(leader, WRITE, 5_000);
+        assertServesFor(30);
+    }
+
+    /** An election would take longer than the lease of a session. */
+    @Test
+    void aLeaderWhoseDiskHangsStaysIfTheOtherDisksNeedSecondsForASync() {
+        cell.hosts().forEach(host -> host.disk().speed(4_000 * MS));
+        stall(1);
+        cell.call(leader, WRITE, 5_000);
+        assertServesFor(35);
     }
 
     @ParameterizedTest
@@ -84,7 +148,7 @@ class SlowDisksTest {
         stall(disks);
         // The followers have to hear that it serves.
         cell.run(20);
-        assertServesFor(10);
+        assertServesFor(disks == 1 ? 8 : 30);
     }
 
     @ParameterizedTest
@@ -115,6 +179,12 @@ class SlowDisksTest {
         cell.host(leader).disk().fill(0);
         cell.host(after(leader)).disk().fill(0);
         assertServesFor(10);
+    }
+
+    private void assertHandedOver() {
+        assertNotEquals(0, cell.leader());
+        assertNotEquals(leader, cell.leader());
+        assertInstanceOf(Reply.Written.class, atOnce(cell.leader(), WRITE));
     }
 
     /** Stalls the disk of the leader, and those of the next replicas. */

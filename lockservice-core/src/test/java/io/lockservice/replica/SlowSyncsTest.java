@@ -104,7 +104,7 @@ class SlowSyncsTest {
 
     /** A promise then takes longer than a lease. */
     @ParameterizedTest(name = "with syncs of {0} ms on {1} of the other two")
-    @CsvSource({"500, 2", "1000, 2", "1500, 1", "1500, 2", "2900, 1", "2900, 2", "5000, 1", "5000, 2"})
+    @CsvSource({"500, 2", "1000, 2", "1500, 1", "1500, 2", "2900, 1", "2900, 2", "5000, 1", "5000, 2", "18000, 2"})
     void aLostLeaderGetsASuccessorIfSyncsTakeSeconds(long syncMs, int slowDisks) {
         ScriptedReplica former = cell.leader();
         cell.replicas().stream()
@@ -115,11 +115,72 @@ class SlowSyncsTest {
         long killedMs = cell.nowMs();
         ScriptedReplica successor = cell.leader();
         long tookMs = cell.nowMs() - killedMs;
-        assertTrue(tookMs <= 12 * syncMs, "the election took " + tookMs + " ms");
+        assertTrue(tookMs <= electionMs(syncMs), "the election took " + tookMs + " ms");
         ClientCall write = ClientCall.of(ScriptedReplica.writing("file", new byte[1]));
         long callId = successor.ask(write, 3 * syncMs, Input.Called.LINEARIZABLE);
         cell.runUntil(() -> successor.answer(callId) != null);
         assertInstanceOf(Reply.Written.class, successor.answer(callId));
+    }
+
+    /** Events that leave more than two candidates. */
+    enum Event {
+        LEADER_IS_PARTITIONED,
+        LEADER_HANDS_OVER,
+        ALL_RESTART
+    }
+
+    @ParameterizedTest(name = "{0} with syncs of {1} ms")
+    @CsvSource({
+        "LEADER_IS_PARTITIONED, 700", "LEADER_IS_PARTITIONED, 1200", "LEADER_IS_PARTITIONED, 4000",
+        "LEADER_HANDS_OVER, 700", "LEADER_HANDS_OVER, 1200", "LEADER_HANDS_OVER, 4000",
+        "ALL_RESTART, 700", "ALL_RESTART, 1200", "ALL_RESTART, 4000"
+    })
+    void threeCandidatesDoNotOutbidEachOther(Event event, long syncMs) {
+        ScriptedReplica former = cell.leader();
+        cell.replicas().forEach(replica -> replica.disk().slow(syncMs));
+        long startMs = cell.nowMs();
+        switch (event) {
+            case LEADER_IS_PARTITIONED -> {
+                cell.separate(former.id());
+                cell.run(2_000);
+                cell.deliverAll();
+            }
+            case LEADER_HANDS_OVER -> {
+                former.give(new Input.Resign());
+                cell.run(1);
+            }
+            case ALL_RESTART -> {
+                cell.replicas().forEach(ScriptedReplica::kill);
+                cell.startAll();
+            }
+        }
+        cell.leader();
+        long tookMs = cell.nowMs() - startMs;
+        assertTrue(tookMs <= electionMs(syncMs), "the election took " + tookMs + " ms");
+    }
+
+    /** The two replicas with fast disks need a promise from one with a slow disk. */
+    @ParameterizedTest(name = "with syncs of {0} ms")
+    @ValueSource(longs = {600, 900, 1_500, 1_700, 2_300, 5_000})
+    void fastCandidatesDoNotOutbidEachOtherWhileSlowAcceptorsSync(long syncMs) {
+        ScriptedCell five = new ScriptedCell(5);
+        five.startAll();
+        ScriptedReplica former = five.leader();
+        five.run(2_000);
+        five.replicas().stream()
+                .filter(replica -> replica != former)
+                .limit(2)
+                .forEach(replica -> replica.disk().slow(syncMs));
+        former.kill();
+        long killedMs = five.nowMs();
+        five.leader();
+        long tookMs = five.nowMs() - killedMs;
+        assertTrue(tookMs <= electionMs(syncMs), "the election took " + tookMs + " ms");
+    }
+
+    /** The former leader's lease, a sync that is in progress, the promise, and {@code StartEpoch}. */
+    private static long electionMs(long syncMs) {
+        return 1_500 + 3 * syncMs;
     }
 
     private void assertOneSyncSince(long sinceMs, String what) {

@@ -110,6 +110,9 @@ public final class Simulation {
     /** The seeds after this one are runs with {@link MildFaults}. It leaves room for further rounds of the ranges above. */
     private static final long FIRST_MILD = 100 * FIRST_READING;
 
+    /** The seeds after this one are runs with {@link GrayFailures}. */
+    private static final long FIRST_GRAY = 2 * FIRST_MILD;
+
     /** In these millions after {@link #FIRST_READING}, cells have observers. Each stands here as often as it should be drawn. */
     private static final List<Long> OBSERVER_MILLIONS = List.of(12L, 13L, 12L, 22L, 12L, 12L, 12L);
 
@@ -271,6 +274,11 @@ public final class Simulation {
         return FIRST_MILD + number;
     }
 
+    /** The seed of run {@code number} with {@link GrayFailures}. */
+    public static long graySeed(long number) {
+        return FIRST_GRAY + number;
+    }
+
     /**
      * Runs one seed, see {@link #seed}.
      *
@@ -282,7 +290,7 @@ public final class Simulation {
             if (seed > FIRST_MILD) {
                 Memory.shorten(false);
                 Memory.limitCommands(false);
-                return new MildFaults(seed, trace).live();
+                return seed > FIRST_GRAY ? new GrayFailures(seed, trace).live() : new MildFaults(seed, trace).live();
             }
             Simulation simulation = new Simulation(seed, trace);
             Memory.shorten(simulation.plan.isForgetful());

@@ -49,6 +49,9 @@ class SimulationTest {
     /** The number of further runs with mild faults, in which every call must succeed. */
     private static final long MILD_SEEDS = Long.getLong("sim.mildSeeds", Math.max(1, SEEDS / 8));
 
+    /** The number of further runs in which one replica has a bad disk and loses links, and writes must resume. */
+    private static final long GRAY_SEEDS = Long.getLong("sim.graySeeds", Math.max(1, SEEDS / 8));
+
     /** Only leaders of earlier versions stretch leases, and only the server checks instances. */
     private static final List<String> NEVER_DRAWN = List.of(
             "Feature.STATUSES",
@@ -74,7 +77,8 @@ class SimulationTest {
                         LongStream.range(FIRST_SEED, FIRST_SEED + SKIPPING_SEEDS)
                                 .map(Simulation::skippingSeed),
                         LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS).map(Simulation::seed),
-                        LongStream.range(FIRST_SEED, FIRST_SEED + MILD_SEEDS).map(Simulation::mildSeed))
+                        LongStream.range(FIRST_SEED, FIRST_SEED + MILD_SEEDS).map(Simulation::mildSeed),
+                        LongStream.range(FIRST_SEED, FIRST_SEED + GRAY_SEEDS).map(Simulation::graySeed))
                 .flatMapToLong(seeds -> seeds));
         Map<String, Long> paths = new TreeMap<>(marks.counts());
         paths.keySet().removeIf(mark -> mark.startsWith(Drawn.LACKS));
@@ -165,8 +169,11 @@ class SimulationTest {
         assertAll(Simulation.RELEASES.stream()
                 .map(version -> "began with version " + version)
                 .map(path -> () -> assertTrue(marks.of(path) >= 10, marks.of(path) + " cells " + path)));
-        assertAll(Stream.<Enum<?>>concat(Stream.of(MildFaults.Disks.values()), Stream.of(MildFaults.Processes.values()))
-                .map(MildFaults::episodeWith)
+        assertAll(Stream.of(
+                        Stream.of(MildFaults.Disks.values()).map(MildFaults::episodeWith),
+                        Stream.of(MildFaults.Processes.values()).map(MildFaults::episodeWith),
+                        Stream.of(GrayFailures.Disk.values()).map(GrayFailures::episodeWith))
+                .flatMap(paths -> paths)
                 .map(path -> () -> assertTrue(marks.of(path) >= 10, path + " was taken " + marks.of(path) + " times")));
         // Only the few runs that skip the log, have observers or are over sites can take these.
         assertAll(Stream.of(

@@ -186,6 +186,31 @@ public final class Links implements Lines {
                 : "replica " + leader + " was elected, but does not serve, or has lost its majority";
     }
 
+    /**
+     * The peer {@code id} and the replicas to which that peer reports a round trip. Leaves out this replica, and replicas that report that
+     * they cannot write or are stopping.
+     */
+    public List<Integer> writersReachedBy(int id) {
+        PeerReport report = reportOf(id);
+        if (report == null) {
+            return List.of();
+        }
+        List<Integer> reached = new ArrayList<>(List.of(id));
+        report.roundTripsMs().forEach((other, ms) -> {
+            if (ms >= 0) {
+                reached.add(other);
+            }
+        });
+        reached.removeIf(other -> other == self || reportsFault(other));
+        return reached;
+    }
+
+    private boolean reportsFault(int id) {
+        PeerReport report = reportOf(id);
+        return report != null
+                && (!report.condition().canWrite() || report.condition().isStopping());
+    }
+
     /** What {@code id} says of itself and of its links to the {@code members}. */
     public Reply.ReplicaHealth healthOf(int id, List<Integer> members) {
         if (id == self) {

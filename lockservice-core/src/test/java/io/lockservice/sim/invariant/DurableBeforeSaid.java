@@ -12,8 +12,8 @@ import io.lockservice.sim.cluster.Subject;
 import java.util.List;
 
 /**
- * A replica's promises, accepted values and proposal numbers are on disk before it sends them. The journal contains
- * everything in a checkpoint before the checkpoint is written.
+ * A replica's promises and accepted values are on disk before it sends them, and so is its proposal number before it leads. The journal
+ * contains everything in a checkpoint before the checkpoint is written.
  */
 public final class DurableBeforeSaid implements Observer {
     @Override
@@ -39,8 +39,10 @@ public final class DurableBeforeSaid implements Observer {
         }
         if (consensus.message() instanceof PaxosMessage.Promise promise) {
             promised(host, promise.number(), "promises");
-        } else if (consensus.message() instanceof PaxosMessage.Prepare prepare) {
-            promised(host, prepare.number(), "prepares");
+        } else if (consensus.message() instanceof PaxosMessage.Accept accept) {
+            promised(host, accept.number(), "proposes under");
+        } else if (consensus.message() instanceof PaxosMessage.Heartbeat heartbeat) {
+            promised(host, heartbeat.number(), "leads under");
         } else if (consensus.message() instanceof PaxosMessage.Accepted accepted) {
             accepted(host, accepted);
         }

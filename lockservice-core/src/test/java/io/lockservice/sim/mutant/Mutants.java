@@ -147,10 +147,10 @@ final class Mutants {
                     "window.nextSlot(), log.durableSlot(), maxBytes",
                     "window.nextSlot(), log.chosenSlot(), maxBytes"),
             new Mutant(
-                    "asks for promises before its own is durable",
-                    "paxos/Candidate",
-                    "            waitForDisk(nowNanos);",
-                    "            sendPrepares(nowNanos);"),
+                    "leads before its own promise is durable",
+                    "paxos/Leadership",
+                    "candidate.start(nowNanos);",
+                    "candidate.start(nowNanos); candidate.countOwnPromise();"),
             // The leader's lease
             new Mutant(
                     "answers reads without a lease",
@@ -678,8 +678,17 @@ final class Mutants {
             new Mutant(
                     "a replica whose disk stalls is willing to elect",
                     "paxos/Leadership",
-                    " && !host.isDiskStalled()",
+                    " || host.isDiskStalled()",
                     ""));
+
+    /** For runs with gray failures. */
+    static final List<Mutant> OF_GRAY_FAILURES = List.of(
+            new Mutant("a leader with a hung disk stays", "replica/Replica", "if (isDiskHung()) {", "if (false) {"),
+            new Mutant(
+                    "a leader with a hung disk stays if it has lost a link",
+                    "replica/HungDisk",
+                    ">= UNREACHABLE_AFTER_MS",
+                    "== Long.MAX_VALUE"));
 
     /** For runs in which all voters lose their disks. */
     static final List<Mutant> OF_FOUNDING = List.of(

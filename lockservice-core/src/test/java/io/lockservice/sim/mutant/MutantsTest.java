@@ -66,6 +66,17 @@ class MutantsTest {
     }
 
     @Test
+    void everyRuleThatLetsOneReplicaStopTheCellIsNoticed() {
+        everyoneIsNoticed(
+                Mutants.OF_GRAY_FAILURES,
+                SeedRunner.class,
+                LongStream.rangeClosed(1, SEEDS)
+                        .map(Simulation::graySeed)
+                        .boxed()
+                        .toList());
+    }
+
+    @Test
     void everyFaultInComparingStatesIsNoticed() {
         everyoneIsNoticed(Mutants.OF_DIVERGENCE, DivergenceRunner.class, List.of());
     }
