@@ -113,6 +113,15 @@ groups:
           summary: 'The disk of replica {{ $labels.replica }} of cell {{ $labels.cell }} needs {{ $value | humanizeDuration }} for a write'
           runbook_url: docs/running/troubleshooting.md#the-disk-slows-down
 
+      # A sync that never ends is missing from the histogram above.
+      - alert: LockserviceDiskHung
+        expr: lockservice_journal_queued_bytes > 0 and rate(lockservice_journal_append_seconds_count[1m]) == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The disk of replica {{ $labels.replica }} of cell {{ $labels.cell }} completes no write'
+          runbook_url: docs/running/troubleshooting.md#the-disk-slows-down
+
       - alert: LockserviceHeapFull
         expr: lockservice_state_heap_bytes / lockservice_state_heap_limit_bytes > 0.8
         for: 1m

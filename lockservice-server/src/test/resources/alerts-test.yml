@@ -177,6 +177,25 @@ tests:
           - {labels: '{alertname="LockserviceDiskSlow"}', value: 1}
           - {labels: '{alertname="LockserviceLeaderChanges"}', value: 1}
 
+  - name: in a cell of five, the disk of replica 1 hangs, 2 is busy, 3 is idle, and 4 stalls for half a minute
+    interval: 10s
+    input_series:
+      - {series: 'lockservice_cell_voters{cell="a",replica="2"}', values: 5x100}
+      - {series: 'lockservice_fault_tolerance{cell="a",replica="2"}', values: 2x30 1x70}
+      - {series: 'lockservice_journal_queued_bytes{cell="a",replica="1"}', values: 0x30 500x70}
+      - {series: 'lockservice_journal_append_seconds_count{cell="a",replica="1"}', values: 0+10x30 300x70}
+      - {series: 'lockservice_journal_queued_bytes{cell="a",replica="2"}', values: 500x100}
+      - {series: 'lockservice_journal_append_seconds_count{cell="a",replica="2"}', values: 0+10x100}
+      - {series: 'lockservice_journal_queued_bytes{cell="a",replica="3"}', values: 0x100}
+      - {series: 'lockservice_journal_append_seconds_count{cell="a",replica="3"}', values: 7x100}
+      - {series: 'lockservice_journal_queued_bytes{cell="a",replica="4"}', values: 0x41 500x3 0x55}
+      - {series: 'lockservice_journal_append_seconds_count{cell="a",replica="4"}', values: 7x45 8x55}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 5m, exp_samples: []}
+      - expr: count by (alertname, replica) (ALERTS{alertstate="firing"})
+        eval_time: 7m30s
+        exp_samples: [{labels: '{alertname="LockserviceDiskHung",replica="1"}', value: 1}]
+
   - name: one slow minute fires nothing
     interval: 10s
     input_series:

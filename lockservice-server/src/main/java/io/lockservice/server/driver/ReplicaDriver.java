@@ -44,6 +44,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -105,6 +106,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final Consumer<Throwable> onFailure;
     private final BootstrapLog bootstrapLog;
     private final LeaderLog leaderLog;
+    private final HungDiskLog hungDiskLog;
     private final VersionLog versionLog;
     private final Map<Long, Consumer<Answer>> openCalls = new HashMap<>();
     private final CheckpointWaits checkpointWaits;
@@ -177,6 +179,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         this.onFailure = onFailure;
         this.bootstrapLog = new BootstrapLog(replica.id());
         this.leaderLog = new LeaderLog(replica.id());
+        this.hungDiskLog = new HungDiskLog(replica.id(), ForkJoinPool.commonPool()::execute);
         this.versionLog = new VersionLog(replica.id());
         this.hasEverHadAcls = replica.hasAcls();
         this.status = replica.status();
@@ -646,6 +649,7 @@ public final class ReplicaDriver implements ReplicaCalls {
                 bootstrapLog.look(status.notReadyReason(), lastStepAtNanos);
             }
             leaderLog.look(status);
+            hungDiskLog.update(replica.isDiskHung());
             versionLog.look(status);
             warnIfHeapIsNearlyFull();
             divergenceHandler.applied(status.appliedSlot());
