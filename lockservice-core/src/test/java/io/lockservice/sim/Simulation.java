@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /**
  * One run of a cell from one seed. In the safety phase faults happen. In the liveness phase they have stopped, and the
@@ -112,6 +113,12 @@ public final class Simulation {
 
     /** The seeds after this one are runs with {@link GrayFailures}. */
     private static final long FIRST_GRAY = 2 * FIRST_MILD;
+
+    /**
+     * A seed that is a multiple of this further from 0 has the same plan and clients, but other delays and losses of messages. If a change
+     * of timing spoils a recorded seed, such a variation often restores its run.
+     */
+    private static final long VARIATION = 10 * FIRST_MILD;
 
     /** In these millions after {@link #FIRST_READING}, cells have observers. Each stands here as often as it should be drawn. */
     private static final List<Long> OBSERVER_MILLIONS = List.of(12L, 13L, 12L, 22L, 12L, 12L, 12L);
@@ -279,6 +286,14 @@ public final class Simulation {
         return FIRST_GRAY + number;
     }
 
+    /** {@code seed}, and then {@code count} of its {@linkplain #VARIATION variations}. Runs with mild faults or gray failures have none. */
+    public static List<Long> variationsOf(long seed, int count) {
+        long base = seed % VARIATION;
+        return LongStream.rangeClosed(0, base > FIRST_MILD ? 0 : count)
+                .mapToObj(index -> seed + Long.signum(seed) * index * VARIATION)
+                .toList();
+    }
+
     /**
      * Runs one seed, see {@link #seed}.
      *
@@ -287,12 +302,13 @@ public final class Simulation {
      */
     public static Marks run(long seed, Trace trace) {
         try {
-            if (seed > FIRST_MILD) {
+            if (seed > FIRST_MILD && seed < VARIATION) {
                 Memory.shorten(false);
                 Memory.limitCommands(false);
                 return seed > FIRST_GRAY ? new GrayFailures(seed, trace).live() : new MildFaults(seed, trace).live();
             }
-            Simulation simulation = new Simulation(seed, trace);
+            Simulation simulation = new Simulation(seed % VARIATION, trace);
+            simulation.cluster.network().vary(Math.abs(seed / VARIATION));
             Memory.shorten(simulation.plan.isForgetful());
             Memory.limitCommands(simulation.plan.faults().contains(Plan.Fault.STOP_IN_ORDER));
             simulation.live();

@@ -121,6 +121,13 @@ public final class Network {
         return !cut.contains(link(from, to));
     }
 
+    /** Skips {@code draws} random numbers, so that messages get other delays and losses. */
+    public void vary(long draws) {
+        for (long i = 0; i < draws; i++) {
+            random.nextLong();
+        }
+    }
+
     /** Changes the weather for messages sent from now on. */
     public void weather(Weather newWeather) {
         weather = newWeather;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("mutants")
 class MutantsTest {
     private static final long SEEDS = Long.getLong("sim.mutantSeeds", 400);
+    private static final int VARIATIONS = 50;
 
     private final Map<String, Long> noticedBy = noticedBy();
     private final MutantCompiler compiler = new MutantCompiler();
@@ -141,10 +142,8 @@ class MutantsTest {
     }
 
     private static List<Long> startingWith(@Nullable Long first, List<Long> seeds) {
-        List<Long> all = new ArrayList<>(seeds);
-        if (first != null) {
-            all.add(0, first);
-        }
+        List<Long> all = new ArrayList<>(first == null ? List.of() : Simulation.variationsOf(first, VARIATIONS));
+        all.addAll(seeds);
         return all;
     }
 
