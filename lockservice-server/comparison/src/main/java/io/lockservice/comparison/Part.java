@@ -12,6 +12,8 @@ enum Part {
     HTTP,
     STORM,
     RESTART,
+    ROLLING,
+    FOOTPRINT,
     REGISTRY,
     SCALING,
     FILES,

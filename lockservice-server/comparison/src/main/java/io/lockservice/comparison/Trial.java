@@ -138,6 +138,8 @@ record Trial(Plan plan, Part part, Product product) {
                             .run();
                 case STORM -> programme.storm();
                 case RESTART -> programme.restart();
+                case ROLLING -> programme.rolling();
+                case FOOTPRINT -> programme.footprint();
                 case REGISTRY -> RegistryProgramme.ofCell(stage, (Cell) servers);
                 case SCALING -> programme.scaling();
                 case FILES -> programme.files();

@@ -65,7 +65,18 @@ final class Rows {
             new Row(
                     "restart of all servers with 200,000 files, until one client reads, s",
                     Subject.RESTART,
-                    Figure.SECONDS));
+                    Figure.SECONDS),
+            new Row(
+                    "rolling restart with 64 clients that write: failed calls",
+                    Subject.ROLLING_RESTART,
+                    Figure.FAILURES),
+            new Row("the slowest call, ms", Subject.ROLLING_RESTART, Figure.LONGEST_MS));
+
+    static final List<Row> FOOTPRINT = List.of(
+            new Row("resident memory of an empty server, MB", Subject.IDLE_EMPTY, Figure.RESIDENT_MB),
+            new Row("right after the creation of 200,000 files", Subject.FILLED, Figure.RESIDENT_MB),
+            new Row("the same after 150 s without clients", Subject.IDLE_FILLED, Figure.RESIDENT_MB),
+            new Row("CPU time of three empty servers without clients, cores", Subject.IDLE_EMPTY, Figure.SERVER_CORES));
 
     static final List<Row> PORT = List.of(
             new Row("locks acquired and released a second, 1 client", Subject.LOCKS_ALONE, Figure.PER_SECOND),

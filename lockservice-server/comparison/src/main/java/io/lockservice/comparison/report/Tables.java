@@ -23,6 +23,7 @@ record Tables(Summary summary) {
                         comparison(Rows.STORM, List.of(Product.LOCKSERVICE, Product.BORINGSSL), RIVALS),
                         "")
                 + section("Starts, watchers and failures", comparison(Rows.EVENTS, OWN, RIVALS), "")
+                + section("Memory and idle CPU time", comparison(Rows.FOOTPRINT, OWN, RIVALS), "")
                 + section(
                         "ZooKeeper's clients on a cell",
                         comparison(Rows.PORT, List.of(Product.ZOOKEEPER_PORT), List.of(Product.ZOOKEEPER)),

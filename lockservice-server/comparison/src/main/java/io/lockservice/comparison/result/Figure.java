@@ -32,6 +32,8 @@ public enum Figure {
     SERVER_CPU_SECONDS("server CPU s", false),
     /** For one session or file. */
     MEMORY_KIB("KiB of memory", false),
+    /** Of one server. */
+    RESIDENT_MB("resident MB", false),
     /** Time in which the disk stores a block of 4 KiB. */
     SYNC_MS("sync ms", false),
     /** The usual time of an operation, divided by that of a sync. */

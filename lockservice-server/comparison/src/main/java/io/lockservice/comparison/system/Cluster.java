@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** The servers of one system, as processes on this machine. They end with this program at the latest, and leave no files. */
@@ -115,12 +116,22 @@ public final class Cluster implements AutoCloseable {
 
     /** Kills a server, which cannot do anything about it. */
     public void kill(int server) throws InterruptedException {
+        end(server, Process::destroyForcibly);
+    }
+
+    /** Sends SIGTERM to a server, and waits until it has exited. */
+    public void stop(int server) throws InterruptedException {
+        end(server, Process::destroy);
+    }
+
+    private void end(int server, Consumer<Process> signal) throws InterruptedException {
         Process process = running.remove(server);
         if (process != null) {
             endedProfile = endedProfile.plus(profiler.of(process.toHandle()));
             ended = ended.plus(cpu(process));
             endedCompilers = endedCompilers.plus(CompilerTime.of(process.toHandle()));
-            process.destroyForcibly().waitFor();
+            signal.accept(process);
+            process.waitFor();
         }
     }
 

@@ -6,6 +6,7 @@ import io.lockservice.comparison.load.Participant;
 import io.lockservice.comparison.result.Figure;
 import io.lockservice.comparison.result.Product;
 import io.lockservice.comparison.result.Subject;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -102,6 +103,29 @@ public record Programme(Stage stage, Site site, Product product) {
             stage.endTurn();
             stage.measure(Subject.RESTART, files -> Restart.measure(site, files));
         });
+    }
+
+    /** Rolling restarts under a steady load. */
+    public void rolling() throws Exception {
+        stage.repeat(() -> {
+            stage.endTurnOfWrites();
+            stage.measure(Subject.ROLLING_RESTART, clients -> RollingRestart.measure(site, clients));
+        });
+    }
+
+    /** The systems are idle at the same time, which shortens the wait. */
+    public void footprint() throws Exception {
+        Instant started = Instant.now();
+        stage.endTurn();
+        stage.measure(Subject.IDLE_EMPTY, size -> Footprint.measure(site.cluster(), started));
+        stage.endTurn();
+        stage.measure(Subject.FILLED, files -> {
+            Restart.fill(site, files);
+            return Map.of(Figure.RESIDENT_MB, Footprint.residentMb(site.cluster()));
+        });
+        Instant filled = Instant.now();
+        stage.endTurnOfWrites();
+        stage.measure(Subject.IDLE_FILLED, files -> Footprint.measure(site.cluster(), filled));
     }
 
     /** The reads of limited servers, and what a cell's page on tuning needs. */
