@@ -197,6 +197,8 @@
                 <exclude>org/bouncycastle/jcajce/provider/**</exclude>
                 <exclude>org/bouncycastle/math/**</exclude>
                 <exclude>org/bouncycastle/pqc/**</exclude>
+                <!-- It names the excluded providers, and Java reads it if one of its own providers is missing. -->
+                <exclude>META-INF/services/java.security.Provider</exclude>
               </excludes>
             </filter>
           </filters>

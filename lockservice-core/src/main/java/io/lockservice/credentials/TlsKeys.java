@@ -45,6 +45,12 @@ public final class TlsKeys {
 
     /** Shows {@code chain} to the other side. {@code key} belongs to its first certificate. */
     public static KeyManagerFactory showing(List<X509Certificate> chain, PrivateKey key) {
+        for (int i = 1; i < chain.size(); i++) {
+            if (!chain.get(i - 1).getIssuerX500Principal().equals(chain.get(i).getSubjectX500Principal())) {
+                throw new IllegalArgumentException(
+                        "cannot be used for TLS: each certificate in it must be followed by the one that has signed it");
+            }
+        }
         try {
             KeyStore store = emptyStore();
             store.setKeyEntry("own", key, PASSWORD.toCharArray(), chain.toArray(X509Certificate[]::new));
@@ -52,10 +58,7 @@ public final class TlsKeys {
             keys.init(store, PASSWORD.toCharArray());
             return keys;
         } catch (GeneralSecurityException | IOException unusable) {
-            throw new IllegalArgumentException(
-                    "cannot be used for TLS: " + unusable.getMessage()
-                            + "; each certificate in it must be followed by the one that has signed it",
-                    unusable);
+            throw new IllegalArgumentException("cannot be used for TLS: " + unusable.getMessage(), unusable);
         }
     }
 
@@ -74,8 +77,9 @@ public final class TlsKeys {
         }
     }
 
+    /** The default type, PKCS12, would hash the password 10,000 times for each use of a key. */
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         return store;
     }

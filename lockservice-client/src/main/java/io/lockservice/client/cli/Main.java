@@ -30,9 +30,6 @@ public final class Main {
         settings.putIfAbsent("io.netty.resolver.dns.defaultNameServerFallback", "127.0.0.1");
         // Netty would load the classes of Java Flight Recorder, which takes a while.
         settings.putIfAbsent("io.netty.jfr.enabled", "false");
-        // The key of a certificate passes through a key store in memory, whose password would be hashed 10,000 times,
-        // twice.
-        settings.putIfAbsent("keystore.pkcs12.keyPbeIterationCount", "1");
         // A replica may get its name, or another address, between two attempts.
         Security.setProperty("networkaddress.cache.ttl", "0");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
