@@ -234,7 +234,8 @@ final class RollbackPlanner {
                     : new Problem(
                             ProblemCode.CANNOT_ROLL_BACK,
                             "'" + name
-                                    + "' cannot come back, because an ephemeral node, a lock or a directory with other nodes has its name; delete that first");
+                                    + "' cannot be restored, because another node has its name. If that name is only locked, write the file"
+                                    + " first, which keeps the lock. If it is an ephemeral node or a directory with other nodes, delete that first");
         } else if (then.kind() == null) {
             return null;
         } else if (isUpdate ? wouldPublish(name, index, now.acl().read()) : wouldLose(name, index, name)) {

@@ -195,7 +195,10 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
             throw CommandFailure.refused(
                     "failed",
                     "lockctl itself has failed, and the request may have been executed: " + e.getCause()
-                            + ". Check before you repeat it. Do not replace the jar while lockctl runs");
+                            + ". Check before you repeat it. "
+                            + (e.getCause() instanceof OutOfMemoryError
+                                    ? "Give lockctl a larger heap, for example with LOCKCTL_JAVA_OPTIONS=-Xmx1g"
+                                    : "Do not replace the jar while lockctl runs"));
         }
     }
 
