@@ -252,6 +252,16 @@ public final class StateMachine {
         return rights.maySee(name, principal);
     }
 
+    /** The same for a node that was deleted, and had {@code readAcl}, as {@link #readAclOf} has returned it. */
+    public boolean mayRead(Name name, @Nullable String readAcl, String principal) {
+        return rights.maySee(name, readAcl, principal);
+    }
+
+    /** The name of a node's ACL for reading; null if everybody may read the node. */
+    public @Nullable String readAclOf(Name name) {
+        return state.aclOf(name).read();
+    }
+
     /** Whether {@code principal} may see the event. */
     public boolean mayRead(Event event, String principal) {
         return rights.maySee(event, principal);

@@ -90,6 +90,51 @@ final class StatusesTest {
     }
 
     @Test
+    void aServiceSaysWhyItsInstancesHaveLeft() {
+        register("left/clean", "");
+        register("left/stopping", ",\"status\":\"draining\"");
+        register("left/broken", ",\"status\":\"down\",\"reason\":\"no database\"");
+        String[] crashing = calls.session();
+        calls.must("PUT", "/v1/services/left/crashed", "{\"address\":\"10.1.0.1\",\"port\":25}", crashing);
+        String[] closing = calls.session();
+        calls.must("PUT", "/v1/services/left/closed", "{\"address\":\"10.1.0.2\",\"port\":25}", closing);
+        List.of("clean", "stopping", "broken").forEach(id -> calls.must("DELETE", "/v1/services/left/" + id, ""));
+        calls.must("DELETE", "/v1/sessions/" + closing[1], "");
+        cell.expire(crashing[1]);
+        Waiting.until("all have left", () -> calls.instances("left?status=any").isEmpty());
+
+        JsonObject service = calls.get("/v1/services/left?status=any");
+        assertEquals(
+                List.of(
+                        "crashed expired: its lease expired",
+                        "closed deregistered: it was deregistered",
+                        "broken failed: it was deregistered while it was down: no database",
+                        "stopping drained: it was deregistered while it was draining",
+                        "clean deregistered: it was deregistered"),
+                service.getJsonArray("departures").stream()
+                        .map(JsonObject.class::cast)
+                        .map(each ->
+                                each.getString("id") + " " + each.getString("cause") + ": " + each.getString("reason"))
+                        .toList());
+        assertEquals(
+                "10.1.0.1:25",
+                service.getJsonArray("departures").getJsonObject(0).getString("address"));
+        assertTrue(service.getBoolean("exists"));
+        assertEquals(false, calls.get("/v1/services/lfet?status=any").getBoolean("exists"));
+    }
+
+    @Test
+    void aServiceWithOnlyADrainIsNotDown() {
+        calls.must("PUT", "/v1/nodes/ls/local/services/preview", "{\"parents\":true}");
+        calls.must("PUT", "/v1/services/preview/a/drain", "{\"absent\":true}");
+        JsonObject listed = calls.get("/v1/services?search=preview&status=any")
+                .getJsonArray("services")
+                .getJsonObject(0);
+        assertTrue(listed.getBoolean("retired"));
+        assertEquals(false, calls.must("GET", "/metrics", "").contains("preview"));
+    }
+
+    @Test
     void aDrainOutlastsTheRegistrationAndIsAudited() throws Exception {
         register("drained/a", "");
         assertEquals(
@@ -170,7 +215,7 @@ final class StatusesTest {
             assertNull(gone.getJsonObject("instance"));
             assertEquals(
                     List.of(
-                            "registration deleted",
+                            "registration it was deregistered while it was draining: disk",
                             "program half way",
                             "program loading",
                             "drain disk",

@@ -110,6 +110,13 @@ public final class ServiceApi {
             List<Change> changes) {}
 
     /** {@code status} is null if the instance, its drain or its check is gone. */
+    /**
+     * What {@link Service#json} says about the past, with {@code status=any}. An older cell sends none of it, so {@code exists} is null.
+     */
+    public record Past(@Nullable Boolean exists, List<Departure> departures, String departuresSince) {}
+
+    public record Departure(String id, String address, String time, String cause, String reason) {}
+
     public record Change(
             String time, String source, @Nullable String status, String reason) {}
 

@@ -79,6 +79,11 @@ public final class Namespace implements Table {
         observer = told;
     }
 
+    /** See {@link NodeObserver#expired}. */
+    public void expired(Name name) {
+        observer.expired(name);
+    }
+
     /** Passes the observer on to the namespace that replaces this one. */
     public void replaceBy(Namespace next) {
         next.observer = observer;

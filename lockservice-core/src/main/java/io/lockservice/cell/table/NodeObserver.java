@@ -19,6 +19,9 @@ public interface NodeObserver {
     /** A node was created, changed or removed. A transaction that fails may still undo that. */
     void changed(Name name, boolean hasOtherAcl);
 
+    /** The session that owns this ephemeral node has expired, so the node is about to be removed. */
+    default void expired(Name name) {}
+
     /** The state of a checkpoint has replaced all nodes. */
     void replaced();
 }

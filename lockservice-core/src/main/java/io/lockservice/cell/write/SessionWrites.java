@@ -278,7 +278,12 @@ final class SessionWrites {
             locks.addAll(each.held());
             each.held().forEach(name -> loseHold(session, name, expired.test(session), change));
         });
-        had.values().forEach(each -> removeEphemerals(each.ephemerals(), change));
+        had.forEach((session, each) -> {
+            if (expired.test(session)) {
+                each.ephemerals().forEach(state.namespace()::expired);
+            }
+            removeEphemerals(each.ephemerals(), change);
+        });
         // Unused lock files are removed before any grant: a directory that others wait for may be removed with them.
         locks.descendingSet().stream().filter(this::isUnused).forEach(name -> settle(name, change));
         locks.forEach(name -> settle(name, change));

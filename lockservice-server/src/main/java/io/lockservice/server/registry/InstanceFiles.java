@@ -32,6 +32,7 @@ public record InstanceFiles(
      * @param creator the principal that has registered it, as a {@code SessionOwner}; empty if that was anonymous
      * @param createdMs {@link Stat#createdAt}
      * @param sinceMs since when the program has reported its status, in milliseconds since 1970; 0 if unknown
+     * @param readAcl the name of its ACL for reading; null for none
      */
     public record Registration(
             ServiceInstance instance,
@@ -40,14 +41,15 @@ public record InstanceFiles(
             long generation,
             String creator,
             long createdMs,
-            long sinceMs) {
+            long sinceMs,
+            @Nullable String readAcl) {
         /** A registration without a known creator and without times. */
         public Registration(ServiceInstance instance, @Nullable String session, long node, long generation) {
-            this(instance, session, node, generation, "", 0, 0);
+            this(instance, session, node, generation, "", 0, 0, null);
         }
 
         /** The registration in a file, or null if it has no valid one. */
-        static @Nullable Registration of(Stat file, Content content, String creator) {
+        static @Nullable Registration of(Stat file, Content content, String creator, @Nullable String readAcl) {
             JsonNode json = FileJson.read(content);
             ServiceInstance instance = ServiceInstance.of(json);
             return instance == null
@@ -59,7 +61,8 @@ public record InstanceFiles(
                             file.contentGeneration(),
                             creator,
                             file.createdAt(),
-                            since(json, file));
+                            since(json, file),
+                            readAcl);
         }
 
         /**

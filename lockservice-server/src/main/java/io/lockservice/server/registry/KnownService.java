@@ -106,6 +106,10 @@ final class KnownService {
         return changed;
     }
 
+    boolean hasInstances() {
+        return !instances.isEmpty();
+    }
+
     long changedRevision() {
         return changedRevision;
     }

@@ -68,6 +68,11 @@ public final class Registered {
         return check;
     }
 
+    @Nullable
+    String readAcl() {
+        return registration.readAcl();
+    }
+
     /** See {@link Registration#sinceMs}. */
     public long reportedSinceMs() {
         return registration.sinceMs();

@@ -3,6 +3,7 @@ package io.lockservice.server.registry;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.cell.table.NodeObserver;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -13,6 +14,9 @@ final class RegistryChanges implements NodeObserver {
     static final class Step {
         /** Registrations and marks. */
         final Set<Name> files = new LinkedHashSet<>();
+
+        /** Those of {@link #files} whose session has expired. */
+        final Set<Name> expired = new HashSet<>();
 
         /** The directories of services. */
         final Set<Name> directories = new LinkedHashSet<>();
@@ -42,6 +46,14 @@ final class RegistryChanges implements NodeObserver {
             }
         } else if (name.isIn(NamedAcls.DIRECTORY) || (depth == 1 && hasOtherAcl)) {
             step.hasSharedAcl = true;
+        }
+    }
+
+    @Override
+    public void expired(Name name) {
+        if (name.isIn(Name.SERVICES) && name.depth() == RegistryFiles.INSTANCE_DEPTH) {
+            step.files.add(name);
+            step.expired.add(name);
         }
     }
 

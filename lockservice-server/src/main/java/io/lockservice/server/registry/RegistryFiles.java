@@ -75,7 +75,7 @@ final class RegistryFiles {
     private @Nullable Registration registration(Name file, Reply.@Nullable Node node) {
         return node == null || node.content() == null || isLeftOver(file, node.stat())
                 ? null
-                : Registration.of(node.stat(), node.content(), state.usage().creatorOf(file));
+                : Registration.of(node.stat(), node.content(), state.usage().creatorOf(file), state.readAclOf(file));
     }
 
     /** An ephemeral file without an owner is an instance only while its lock is held. Otherwise a handle or a lock-delay keeps it. */

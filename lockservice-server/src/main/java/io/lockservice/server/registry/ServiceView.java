@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceView {
     private static final System.Logger LOG = System.getLogger(ServiceView.class.getName());
     private static final long RETRY_MS = 100;
+    private static final long HISTORY_BYTES =
+            new MemoryBudget(Runtime.getRuntime().maxMemory()).statusHistoryBytes();
 
     private final StateMachine state;
     private final Context context;
@@ -42,8 +44,8 @@ public final class ServiceView {
     private final Map<Name, Set<Runnable>> watchers = new HashMap<>();
     private final RevisionWaits waits = new RevisionWaits();
     private final EmptiedServices emptied = new EmptiedServices(System::nanoTime);
-    private final StatusHistory history =
-            new StatusHistory(new MemoryBudget(Runtime.getRuntime().maxMemory()).statusHistoryBytes());
+    private final RecentEntries<StatusChange> history = new RecentEntries<>(HISTORY_BYTES);
+    private final RecentEntries<Departure> departures = new RecentEntries<>(HISTORY_BYTES);
     private Follower follower = (instances, isAll) -> {};
     private Listener listener = (instance, change, now) -> {};
     private volatile int unchecked;
@@ -54,6 +56,9 @@ public final class ServiceView {
 
     private long seenRevision;
     private long rulesDigest;
+
+    /** When the view last read all files. It has seen every departure since then. */
+    private long loadedMs;
 
     /** A view that is empty until {@link #start}. {@code context} is the replica's event loop. */
     public ServiceView(StateMachine state, Context context) {
@@ -134,6 +139,30 @@ public final class ServiceView {
     /** The recent changes of an instance that this replica has seen, the newest first. */
     public List<StatusChange> history(Name instance) {
         return history.of(instance);
+    }
+
+    /** The instances that have left a service recently and that {@code principal} could read, the latest first. */
+    public List<Departure> departures(Name service, String principal) {
+        return departures.of(service).stream()
+                .filter(each -> mayRead(service, principal)
+                        && state.mayRead(service.child(each.id()), each.readAcl(), principal))
+                .toList();
+    }
+
+    /** The time since which {@link #departures} is complete, in milliseconds since 1970. */
+    public long departuresSinceMs(Name service) {
+        return Math.max(loadedMs, departures.completeSinceMs(service));
+    }
+
+    /** Whether the service has a directory. The first registration creates that, and it stays when the last instance leaves. */
+    public boolean exists(Name service) {
+        return state.stat(service) != null;
+    }
+
+    /** Whether only old drains are left of a service. It is not down then, because it has no instance and has lost none lately. */
+    public boolean isRetired(Name service) {
+        KnownService found = known().services().get(service);
+        return found != null && !found.hasInstances() && !emptied.hasLost(service, List.of());
     }
 
     /** The number of instances whose check no replica can run, as the leader has found. Threading: any thread. */
@@ -316,7 +345,7 @@ public final class ServiceView {
             Map<Name, InstanceFiles> changed = new HashMap<>();
             before.forEach((instance, was) -> {
                 changed.put(instance, into.files(instance));
-                noteChanges(instance, was, into.files(instance));
+                noteChanges(instance, was, into.files(instance), step.expired.contains(instance));
             });
             unchecked = into.unchecked();
             follower.changed(changed, false);
@@ -324,10 +353,15 @@ public final class ServiceView {
         tell(services);
     }
 
-    private void noteChanges(Name instance, InstanceFiles before, InstanceFiles now) {
+    private void noteChanges(Name instance, InstanceFiles before, InstanceFiles now, boolean hasExpired) {
         // A cell records no times until its upgrade to version 7 is finished.
         long timeMs = state.timeMs() == 0 ? System.currentTimeMillis() : state.timeMs();
-        for (StatusChange change : StatusChange.between(before, now, timeMs)) {
+        Registered last = now.registration() == null ? before.shown(instance.leaf()) : null;
+        Departure departure = last == null ? null : Departure.of(timeMs, last, hasExpired);
+        if (departure != null) {
+            departures.add(Registrations.service(instance), departure);
+        }
+        for (StatusChange change : StatusChange.between(before, now, departure, timeMs)) {
             Registered shown = now.shown(instance.leaf());
             history.add(instance, change);
             listener.changed(
@@ -359,6 +393,7 @@ public final class ServiceView {
         Map<Name, InstanceFiles> before = new HashMap<>();
         known().services().values().forEach(service -> before.putAll(service.files()));
         registrations = complete;
+        loadedMs = System.currentTimeMillis();
         unchecked = complete.unchecked();
         loading = null;
         noteLost(before, List.copyOf(emptied.all()));

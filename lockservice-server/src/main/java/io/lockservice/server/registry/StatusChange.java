@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason for people; may be empty
  */
 public record StatusChange(
-        long timeMs, Source source, @Nullable Status status, String reason) {
+        long timeMs, Source source, @Nullable Status status, String reason) implements RecentEntries.Entry {
     /** What has changed. */
     public enum Source {
         /** The instance has come or gone. The status is the one with which callers first see it. */
@@ -31,14 +31,15 @@ public record StatusChange(
         }
     }
 
-    /** The changes from one state of an instance's files to the next. */
-    static List<StatusChange> between(InstanceFiles before, InstanceFiles now, long timeMs) {
+    /** The changes from one state of an instance's files to the next. {@code departure} is set if the instance has left. */
+    static List<StatusChange> between(
+            InstanceFiles before, InstanceFiles now, @Nullable Departure departure, long timeMs) {
         List<StatusChange> changes = new ArrayList<>(1);
         Registration was = before.registration();
         Registration is = now.registration();
         Registered shown = now.shown("");
-        if (was != null && is == null) {
-            changes.add(new StatusChange(timeMs, Source.REGISTRATION, null, whyGone(was, before)));
+        if (departure != null) {
+            changes.add(new StatusChange(timeMs, Source.REGISTRATION, null, departure.reason()));
         } else if (is != null && shown != null && (was == null || was.node() != is.node())) {
             changes.add(of(timeMs, Source.REGISTRATION, shown.health()));
         } else if (was != null && is != null) {
@@ -63,15 +64,9 @@ public record StatusChange(
         return changes;
     }
 
-    /** The files do not say who has deleted one. */
-    private static String whyGone(Registration registration, InstanceFiles before) {
-        if (registration.session() != null) {
-            return "deleted, or its session has ended";
-        }
-        Health checked = before.checked();
-        return checked != null && !checked.isUp() && before.drain() == null
-                ? "deleted, or down for longer than its removeAfterMs"
-                : "deleted";
+    @Override
+    public long bytes() {
+        return 90 + 2L * reason.length();
     }
 
     private static @Nullable Health healthOf(@Nullable Result result) {

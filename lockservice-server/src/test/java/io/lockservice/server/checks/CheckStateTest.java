@@ -107,7 +107,7 @@ final class CheckStateTest {
         ServiceInstance instance =
                 Objects.requireNonNull(tracked.files().registration()).instance();
         tracked.update(
-                tracked.files().with(new Registration(instance, null, 7, 1, SessionOwner.endFor("ann"), 0, 0)),
+                tracked.files().with(new Registration(instance, null, 7, 1, SessionOwner.endFor("ann"), 0, 0, null)),
                 nowNanos);
         assertTrue(tracked.tenant().is("ann") && !tracked.tenant().is("bob"));
     }

@@ -54,6 +54,23 @@ class RestrictedServicesContractTest extends ContractTest {
     }
 
     @Test
+    void aDepartureIsShownOnlyToThoseWhoCouldReadTheInstance() {
+        String web = service("alice");
+        String session = session();
+        register(web, session);
+        String acls = "{\"read\":\"nobody\"}";
+        assertEquals(
+                200,
+                send("PUT", "/v1/acls/ls/local/services/" + web + "/1", acls, OPERATOR)
+                        .status());
+        send("DELETE", "/v1/services/" + web + "/1", "", OPERATOR);
+        String path = "/v1/services/" + web + "?status=any";
+        assertEquals(1, get(path, OPERATOR).json().getJsonArray("departures").size());
+        assertEquals(0, get(path, ALICE).json().getJsonArray("departures").size());
+        assertEquals(DENIED, get(path, BOB).outcome());
+    }
+
+    @Test
     void aCallerLearnsWhichNamesRulesGiveItInADirectoryThatItMayNotList() {
         String rule = "{\"read\":\"alice\",\"write\":\"alice\"}";
         for (String name : List.of("services/team-*", "services/solo", "listed")) {

@@ -16,21 +16,25 @@ final class StatusHistoryTest {
 
     @Test
     void aFlappingInstanceDoesNotPushOutOthersButManyInstancesDo() {
-        StatusHistory history = new StatusHistory(10_000);
+        RecentEntries<StatusChange> history = new RecentEntries<>(10_000);
         history.add(SERVICE.child("quiet"), at(0));
         for (int i = 1; i <= 1_000; i++) {
             history.add(SERVICE.child("flapping"), at(i));
         }
         assertEquals(List.of(at(0)), history.of(SERVICE.child("quiet")));
         assertEquals(
-                StatusHistory.MOST_OF_ONE, history.of(SERVICE.child("flapping")).size());
+                RecentEntries.MAX_PER_NAME,
+                history.of(SERVICE.child("flapping")).size());
         assertEquals(at(1_000), history.of(SERVICE.child("flapping")).get(0));
+        assertEquals(981, history.completeSinceMs(SERVICE.child("flapping")));
+        assertEquals(0, history.completeSinceMs(SERVICE.child("unknown")));
 
         for (int i = 0; i < 100; i++) {
             history.add(SERVICE.child("i" + i), at(i));
         }
         assertEquals(List.of(), history.of(SERVICE.child("quiet")));
         assertEquals(List.of(at(99)), history.of(SERVICE.child("i99")));
+        assertEquals(1_000, history.completeSinceMs(SERVICE.child("quiet")), "the time of the newest evicted entry");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.calls.Raw;
+import io.lockservice.client.calls.Records;
 import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
@@ -108,7 +109,7 @@ public final class ServicesCommand extends CellCommand {
         for (ServiceApi.Count each : all) {
             if (status.label().equals(StatusOption.ANY) || count(each, status.label()) > 0) {
                 selected.add(each);
-            } else if (!status.isGiven()) {
+            } else if (!status.isGiven() && !each.json().path("retired").asBoolean()) {
                 noneUp.add(each.name());
             }
         }
@@ -150,11 +151,34 @@ public final class ServicesCommand extends CellCommand {
     private void show(LockServiceClient client, String name) throws InterruptedException {
         ServiceApi.Service found = instances(client, name, status.label());
         shell().print(found.json(), () -> printInstances(found));
-        if (!shell().json()
-                && !status.isGiven()
-                && found.instances().isEmpty()
-                && !instances(client, name, StatusOption.ANY).instances().isEmpty()) {
+        if (shell().json() || (!status.isGiven() && !found.instances().isEmpty())) {
+            return;
+        }
+        ServiceApi.Service all =
+                status.label().equals(StatusOption.ANY) ? found : instances(client, name, StatusOption.ANY);
+        if (!status.isGiven() && !all.instances().isEmpty()) {
             console().note("no instance is up; see `lockctl services " + name + " --status any`");
+        }
+        noteDepartures(name, Records.read(all.json(), ServiceApi.Past.class));
+    }
+
+    /** These lines go to stderr, because scripts read each line of the output as an instance. */
+    private void noteDepartures(String name, ServiceApi.Past past) {
+        if (past.exists() == null) {
+            return;
+        } else if (!past.exists()) {
+            console().note("there is no service " + name + "; `lockctl services --status any` lists the names");
+            return;
+        }
+        console()
+                .note((past.departures().isEmpty()
+                                ? "no instance has left since "
+                                : "instances that have left, complete since ")
+                        + past.departuresSince());
+        for (ServiceApi.Departure each : past.departures()) {
+            console()
+                    .note("  " + each.time() + "  " + each.cause() + "  " + each.id() + " at " + each.address() + ": "
+                            + each.reason());
         }
     }
 
@@ -192,7 +216,7 @@ public final class ServicesCommand extends CellCommand {
         }
         table.print();
         if (!found.absentDrains().isEmpty()) {
-            console().note("drained, but not registered now: " + String.join(",", found.absentDrains()));
+            console().note("drained, but not registered now: " + some(found.absentDrains()));
         }
     }
 

@@ -3322,7 +3322,25 @@ components:
         removed: {type: array, description: 'ids to remove, if you have them', items: {type: string}}
         absentDrains: {type: array, description: 'with `status=any`, the drained ids that are not registered now', items: {type: string}}
         drains: {type: array, description: 'with `status=any`, the drains of those ids', items: {$ref: '#/components/schemas/Drain'}}
+        exists: {type: boolean, description: 'with `status=any`, whether the service has a directory. Without one, its name may be mistyped'}
+        departures:
+          type: array
+          description: with `status=any`, up to 20 instances that have left, the latest first. Each replica keeps them in its memory
+          items: {$ref: '#/components/schemas/Departure'}
+        departuresSince: {type: string, format: date-time, description: 'with `status=any`, the time since which `departures` is complete'}
         revision: {type: integer, format: int64, description: send it as the next `since`}
+    Departure:
+      type: object
+      required: [id, address, time, cause, reason]
+      properties:
+        id: {type: string}
+        address: {type: string, description: its host and port}
+        time: {type: string, format: date-time}
+        cause:
+          type: string
+          description: >-
+            the first that applies of `drained` (it was draining), `expired` (its lease expired), `failed` (it was down) and `deregistered`
+        reason: {type: string, description: for people}
     Services:
       type: object
       required: [services, revision]
@@ -3346,6 +3364,7 @@ components:
         up: {type: integer}
         down: {type: integer}
         draining: {type: integer}
+        retired: {type: boolean, description: 'true if only old drains are left of the service, so that it is not down'}
     PrometheusTargets:
       type: object
       required: [targets, labels]

@@ -29,7 +29,12 @@ public final class ServiceMetrics {
 
     /** The services of a caller. Call this on the event loop. */
     Map<Name, Listing> read(String principal) {
-        return view.mayRead(view.root(), principal) ? view.services(principal) : Map.of();
+        if (!view.mayRead(view.root(), principal)) {
+            return Map.of();
+        }
+        Map<Name, Listing> services = view.services(principal);
+        services.keySet().removeIf(view::isRetired);
+        return services;
     }
 
     /** About the length of what {@link #write} adds. */

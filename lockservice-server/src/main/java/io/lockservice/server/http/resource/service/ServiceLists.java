@@ -46,7 +46,7 @@ public final class ServiceLists {
                             isListed(each.getValue(), filter) && isFound(each.getKey(), each.getValue(), search))
                     .limit(limit + 1L)
                     .toList();
-            counts(exchange, answer, found, limit);
+            counts(exchange, answer, view, found, limit);
         });
     }
 
@@ -73,13 +73,17 @@ public final class ServiceLists {
                 each.instance().tags().stream());
     }
 
-    private static void counts(Exchange exchange, Answer answer, List<Map.Entry<Name, Listing>> found, int limit) {
+    private static void counts(
+            Exchange exchange, Answer answer, ServiceView view, List<Map.Entry<Name, Listing>> found, int limit) {
         exchange.sendJson(200, answer, json -> {
             JsonText.objects(json, "services", found.subList(0, Math.min(limit, found.size())), (each, service) -> {
                 each.writeStringField("name", service.getKey().leaf());
                 each.writeNumberField("instanceCount", service.getValue().count(Status.UP));
                 for (Status status : Status.values()) {
                     each.writeNumberField(status.label(), service.getValue().count(status));
+                }
+                if (view.isRetired(service.getKey())) {
+                    each.writeBooleanField("retired", true);
                 }
             });
             json.writeNumberField("revision", answer.revision());

@@ -147,6 +147,9 @@ public final class ServicesResource {
                     to.writeStringField("id", each.getKey());
                     VerdictJson.drain(to, each.getValue());
                 });
+                json.writeBooleanField("exists", view.exists(name));
+                JsonText.objects(json, "departures", view.departures(name, principal), VerdictJson::departure);
+                JsonText.time(json, "departuresSince", view.departuresSinceMs(name));
             }
         });
     }

@@ -2,6 +2,7 @@ package io.lockservice.server.http.resource.service;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.registry.Departure;
 import io.lockservice.server.registry.Drain;
 import io.lockservice.server.registry.Health;
 import io.lockservice.server.registry.InstanceFiles.Result;
@@ -51,6 +52,14 @@ final class VerdictJson {
         json.writeStringField(
                 "status", change.status() == null ? null : change.status().label());
         json.writeStringField("reason", change.reason());
+    }
+
+    static void departure(JsonGenerator json, Departure departure) throws IOException {
+        json.writeStringField("id", departure.id());
+        json.writeStringField("address", departure.address());
+        JsonText.time(json, "time", departure.timeMs());
+        json.writeStringField("cause", departure.cause().label());
+        json.writeStringField("reason", departure.reason());
     }
 
     /** Writes an object with the fields of {@code value}, or null. */
