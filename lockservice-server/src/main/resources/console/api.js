@@ -88,6 +88,21 @@ export const get = (path, signal) => (isLeaderless ? getStale : getNewest)(path,
 export const getPart = (path, part, signal) => get(`${path}${path.includes('?') ? '&' : '?'}${part}`, signal)
     .catch(problem => (problem.code === 'replica-too-old' ? get(path, signal) : Promise.reject(problem)));
 
+/** The most entries that the console reads of one list. */
+export const MAX_ENTRIES = 100_000;
+
+/** Returns the entries in `field` of all pages of a list. `read` gets the query parameter of a page, and returns that page. */
+export async function getAll(field, read) {
+    const all = [];
+    let next;
+    do {
+        const page = await read(next ? `&after=${encodeURIComponent(next)}` : '');
+        all.push(...page[field]);
+        next = page.next;
+    } while (next && all.length < MAX_ENTRIES);
+    return all;
+}
+
 /** The same for the state of the cell. It always looks for a leader first. */
 export async function getCell(signal) {
     const cell = await getNewest('v1/cell', signal);

@@ -1,7 +1,7 @@
 // The nodes in a directory, or those below it whose names have a text.
 
 import {html} from './htm.js';
-import {get, inUrl} from './api.js';
+import {get, getAll, inUrl} from './api.js';
 import {useLive, usePages} from './live.js';
 import {Badge, NameLink, Problem, When, bytes, count} from './parts.js';
 import {Table} from './table.js';
@@ -31,13 +31,16 @@ export function Children({name}) {
         signal => get(`v1/nodes${inUrl(name)}?children=true&limit=${ROWS}${pages.query}`, signal), 2_000, pages.query);
     if (!data) return html`<${Problem} problem=${problem} />`;
     return html`<${Nodes} directory=${name} label=${`In ${name}`} rows=${data.children} pages=${pages} next=${data.next}
+        readAll=${signal => getAll('children', after => get(`v1/nodes${inUrl(name)}?children=true${after}`, signal))}
         empty="This directory is empty." />`;
 }
+
+const searchPath = (name, search) => `v1/nodes${inUrl(name)}?descendants=true&contains=${encodeURIComponent(search)}`;
 
 /** The cell looks at a bounded number of names for each reply, so a reply can be empty although later ones are not. */
 async function find(name, search, from, signal) {
     const end = performance.now() + SEARCH_MS;
-    const path = `v1/nodes${inUrl(name)}?descendants=true&contains=${encodeURIComponent(search)}`;
+    const path = searchPath(name, search);
     const nodes = [];
     let next;
     do {
@@ -57,5 +60,6 @@ export function Found({name, search}) {
         <p class="quiet" role="status">${data.nodes.length > 0 && `${count(data.nodes.length)} found${pages.number > 1 || data.next ? ' on this page' : ''}. `}
             ${data.next && 'The search is not finished. Next continues it.'}</p>
         <${Nodes} directory=${name} label=${`Found below ${name}`} rows=${data.nodes} pages=${pages} next=${data.next}
+            readAll=${signal => getAll('descendants', after => get(searchPath(name, search) + after, signal))}
             empty=${data.next ? 'Nothing found so far.' : `No ${pages.number > 1 ? 'further ' : ''}name below this directory has that.`} />`;
 }

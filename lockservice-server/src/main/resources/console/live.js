@@ -2,8 +2,11 @@
 
 import {useEffect, useRef, useState} from './htm.js';
 
+const PAUSE_FACTOR = 4;
+
 /**
  * Calls `load(signal)` at once and whenever `what` changes, and repeats that every `everyMs` while the page is visible.
+ * After a slow call the pause is longer, so that a long list puts little load on the cell.
  * Returns the last result as `data`, the error of the last call as `problem`, and `reload`. That starts a new call, also
  * if an older one is under way, and returns a promise of its end.
  */
@@ -23,6 +26,7 @@ export function useLive(load, everyMs, what = '') {
             stop();
             const end = new AbortController();
             running = end;
+            const start = performance.now();
             let problem;
             let data;
             try {
@@ -32,7 +36,7 @@ export function useLive(load, everyMs, what = '') {
             }
             if (end.signal.aborted) return;
             setState(before => (problem ? {data: before.data, problem} : {data}));
-            if (!document.hidden) timer = setTimeout(run, everyMs);
+            if (!document.hidden) timer = setTimeout(run, problem ? everyMs : Math.max(everyMs, PAUSE_FACTOR * (performance.now() - start)));
         };
         const shown = () => document.hidden || run();
         reload.current = run;

@@ -1,22 +1,32 @@
 // Locks: who holds them, and who waits.
 
-import {html, useState} from './htm.js';
-import {get, getPart, inUrl} from './api.js';
+import {html, useMemo, useState} from './htm.js';
+import {getAll, getPart, inUrl} from './api.js';
 import {Below, directoryOf} from './below.js';
-import {useLive, usePages} from './live.js';
+import {useLive} from './live.js';
 import {Badge, Confirmation, Filter, Lease, Machine, NameLink, Problem, count, duration, machineOf, plural} from './parts.js';
-import {Table} from './table.js';
+import {readSessions} from './sessions.js';
+import {LongTable, Table, noteOn} from './table.js';
 import {useIsNamed} from './user.js';
 
 /** How many holders, and how many waiters, the list and the page of a lock show. */
 const LISTED = 20;
 const SHOWN = 100;
 
+/** How many locks the overview shows. */
+const BLOCKING = 5;
+
 export const Locks = page => html`<${page.name ? Lock : List} ...${page} />`;
 
-/** The sessions that the user may look at, by their ids. In a large cell these are only the first ones. */
-async function readSessions(signal) {
-    return new Map((await get('v1/sessions', signal)).sessions.map(session => [session.session, session]));
+const sessionsById = async signal => new Map((await readSessions(signal)).map(session => [session.session, session]));
+
+const longestWait = lock => (lock.waiters.length > 0 ? Math.max(...lock.waiters.map(each => each.waitedMs ?? 0)) : undefined);
+
+/** The locks in and below `directory`, those with the longest waits first. */
+async function readLocks(directory, filter, signal) {
+    const path = `v1/locks?prefix=${encodeURIComponent(directory)}${filter}`;
+    const locks = await getAll('locks', after => getPart(path + after, `entries=${LISTED}`, signal));
+    return locks.sort((a, b) => (longestWait(b) ?? -1) - (longestWait(a) ?? -1));
 }
 
 /** A holder or waiter. It is a link only if the user may look at its session. */
@@ -31,25 +41,23 @@ const rowsOf = lock => (lock.holders.length === 0 ? [{lock}] : lock.holders.map(
 
 function List({cell, user, below}) {
     const [text, setText] = useState('');
-    const pages = usePages();
     const directory = directoryOf(cell, user, below);
     const {data, problem} = useLive(async signal => {
         if (!directory) return undefined;
-        const [locks, sessions] = await Promise.all([
-            getPart(`v1/locks?prefix=${encodeURIComponent(directory)}&limit=200${pages.query}`, `entries=${LISTED}`, signal),
-            readSessions(signal)]);
-        return {...locks, sessions};
-    }, 2_000, directory + pages.query);
-    const found = data && data.locks.flatMap(rowsOf).filter(({lock, holder}) =>
-        [lock.name, holder?.client, machineOf(holder), holder?.note].some(each => each?.includes(text)));
+        const [locks, sessions] = await Promise.all([readLocks(directory, '', signal), sessionsById(signal)]);
+        return {locks, sessions};
+    }, 2_000, directory);
+    const found = useMemo(() => data?.locks.flatMap(rowsOf).filter(({lock, holder}) =>
+        [lock.name, holder?.client, machineOf(holder), holder?.note].some(each => each?.includes(text))), [data, text]);
     const sessionOfRow = ({holder}) => data.sessions.get(holder?.session);
     return html`
         <div class="title"><h1>Locks</h1><${Filter} label="Name, holder, machine, note" value=${text} onChange=${setText} /></div>
         <${Below} cell=${cell} user=${user} page="locks" directory=${directory} />
         <${Problem} problem=${problem} />
         ${data && html`
-            <${Table} label="Locks" kind="locks" keyOf=${({lock, holder}) => `${holder?.session} ${lock.name}`} rows=${found} pages=${pages} next=${data.next}
-                empty=${text ? 'No lock here has that in its name, holder, machine or note.' : 'Nobody holds a lock.'} columns=${[
+            <${LongTable} label="Locks" kind="locks" keyOf=${({lock, holder}) => `${holder?.session} ${lock.name}`} rows=${found} what=${text}
+                note=${noteOn(data.locks)}
+                empty=${text ? 'No lock has that in its name, holder, machine or note.' : 'Nobody holds a lock.'} columns=${[
                     ['Name', ({lock}) => html`<${NameLink} page="locks" name=${lock.name} />
                         ${lock.mode === 'shared' && html` <${Badge}>shared${lock.holderCount > lock.holders.length && ` by ${count(lock.holderCount)}`}<//>`}`,
                     'wide', ({lock}) => lock.name],
@@ -63,9 +71,29 @@ function List({cell, user, below}) {
                 ]} />`}`;
 }
 
+/** The locks with the longest waits, for the overview. */
+export function LongestWaits({cell, user}) {
+    const directory = directoryOf(cell, user);
+    const {data} = useLive(signal => directory && readLocks(directory, '&contended=true', signal), 10_000, directory);
+    const awaited = data?.filter(lock => lock.waiters.length > 0) ?? [];
+    if (awaited.length === 0) return null;
+    return html`
+        <h2>Longest waits for a lock</h2>
+        <${Table} label="Locks with the longest waits" kind="locks" keyOf=${lock => lock.name} rows=${awaited.slice(0, BLOCKING)} columns=${[
+            ['Name', lock => html`<${NameLink} page="locks" name=${lock.name} />`, 'wide'],
+            ['Held by', ({holders: [first], holderCount}) => (first
+                ? `${described(first)}${holderCount > 1 ? ` and ${count(holderCount - 1)} more` : ''}` : 'nobody'), 'text'],
+            ['Held for', lock => duration(lock.holders[0]?.heldMs), 'number'],
+            ['Waiting', lock => count(lock.waiterCount), 'number'],
+            ['Longest wait', lock => duration(longestWait(lock)), 'number'],
+        ]} />
+        <p class="quiet">The candidates of an election wait too.
+            ${awaited.length > BLOCKING && html` <a href="#/locks">${count(awaited.length - BLOCKING)} more locks</a> have waiters.`}</p>`;
+}
+
 /** An operator may look at all sessions, which can be too many to list. */
 async function sessionsOf(holders, user, signal) {
-    if (!user.operator) return readSessions(signal);
+    if (!user.operator) return sessionsById(signal);
     const read = ({session}) => getPart(`v1/sessions/${session}`, 'limit=1', signal)
         .catch(problem => (problem.code ? undefined : Promise.reject(problem)));
     return new Map(await Promise.all(holders.map(async holder => [holder.session, await read(holder)])));

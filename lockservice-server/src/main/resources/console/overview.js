@@ -5,6 +5,7 @@ import {getPlain, getRaw} from './api.js';
 import {Chart} from './chart.js';
 import {findings, observes, votes} from './health.js';
 import {useLive} from './live.js';
+import {LongestWaits} from './locks.js';
 import {Meter, Problem, bytes, count, duration, plural} from './parts.js';
 import {Table} from './table.js';
 import {OtherConsoles, ReplicaCards} from './replicas.js';
@@ -77,7 +78,7 @@ const MOST_NAMED = 10;
 
 function DeadServices({cell, user}) {
     const {data} = useLive(signal => readServices(cell, user, '', signal), 10_000);
-    const dead = data?.services.filter(each => each.up === 0) ?? [];
+    const dead = data?.services.filter(each => each.up === 0 && !each.retired) ?? [];
     if (dead.length === 0) return null;
     return html`<p class="note bad text"><strong>${plural(dead.length, 'service')} ${dead.length === 1 ? 'has' : 'have'} no instance up:</strong>
         ${dead.slice(0, MOST_NAMED).map(({name}, i) => html`${i > 0 ? ', ' : ' '}<a href=${serviceAddress(name)}>${name}</a>`)}
@@ -122,6 +123,7 @@ export function Overview({cell, user}) {
             <${Figure} title="Revision" value=${count(cell.revision)} />
         </dl>
         ${cell.id && html`<p class="quiet">The id of this cell is <span class="name">${cell.id}</span>.</p>`}
+        <${LongestWaits} cell=${cell} user=${user} />
         <${ReplicaCards} cell=${cell} />
         ${history ? html`<${History} history=${history} />` : html`<${Problem} problem=${problem} />`}
         ${metrics && html`<section class="card resources"><h2>Replica ${cell.asked}</h2>

@@ -1,17 +1,17 @@
-// The instances of one service, the worst first, and their drains.
+// The instances of one service, the worst first, their drains, and the instances that have left.
 
 import {html, useMemo, useState} from './htm.js';
 import {get} from './api.js';
 import {Drain, DrainAhead, NoDrains, actionOn, isBinding, servicePath, useMayDrain} from './drains.js';
 import {useLive} from './live.js';
-import {Badge, Filter, Outcome, Problem, count, hostAndPort} from './parts.js';
+import {Badge, Filter, Outcome, Problem, When, count, hostAndPort} from './parts.js';
 import {Condition, STATUSES, StatusBadge, checkText, countsOf, hasText, serviceAddress, textsOf} from './statuses.js';
-import {LongTable} from './table.js';
+import {LongTable, Table} from './table.js';
 
 /** Revisions start again when a cell is recreated, so an older list is read again in any case. */
 const TRUSTED_MS = 60_000;
 
-const ORDER = ['down', 'draining', 'absent', 'up'];
+const ORDER = ['down', 'draining', 'up', 'absent'];
 
 /** Returns `known` if the service has not changed, because thousands of instances are too many to load every few seconds. */
 async function read(path, known, signal) {
@@ -73,6 +73,20 @@ const columnsOf = service => [
     ['Details', each => !isAbsent(each) && details(each), 'note brief'],
 ];
 
+const CAUSE_LEVELS = {expired: 'bad', failed: 'bad', drained: 'main'};
+
+const Departures = ({service, departures, since}) => html`
+    <h2>Instances that have left</h2>
+    <${Table} label="Instances that have left, the latest first" kind="departures" keyOf=${each => departures.indexOf(each)} rows=${departures}
+        empty="No instance has left." columns=${[
+            ['Instance', each => html`<a class="name" href=${serviceAddress(service, each.id)}>${each.id}</a>`, 'text'],
+            ['Left at', each => html`<${When} time=${each.time} />`],
+            ['Cause', each => html`<${Badge} level=${CAUSE_LEVELS[each.cause]}>${each.cause}<//>`],
+            ['Address', each => html`<span class="name">${each.address}</span>`],
+            ['Reason', each => each.reason, 'note'],
+        ]} />
+    <p class="quiet">This list is complete since <${When} time=${since} />.</p>`;
+
 export function Service({cell, user, service, search, onSearch}) {
     const {data, problem, reload} = useLive(signal => read(servicePath(service), data, signal), 2_000);
     const mayDrain = useMayDrain(cell, user, service);
@@ -94,12 +108,14 @@ export function Service({cell, user, service, search, onSearch}) {
         ${outcome && html`<${Outcome} text=${outcome} />`}
         <${Problem} problem=${problem} />
         ${data && html`
-            <div class="title"><${Summary} instances=${data.instances} />
+            <div class="title">${data.exists !== false && html`<${Summary} instances=${data.instances} />`}
                 ${mayDrain && html`<button type="button" onClick=${() => setChosen({Dialog: DrainAhead})}>Drain an absent id</button>`}</div>
             ${mayDrain === false && html`<${NoDrains} user=${user} />`}
             <${LongTable} label="Instances, the worst first" kind="instances" keyOf=${each => each.id} rows=${rows} what=${search}
-                empty=${search.trim() ? 'No instance has that in its id, address or tags.' : 'No instance is registered under this name.'}
-                columns=${[...columnsOf(service), ...(mayDrain ? [action] : [])]} />`}
+                empty=${search.trim() ? 'No instance has that in its id, address or tags.'
+                    : data.exists === false ? 'There is no service with this name.' : 'No instance is registered under this name.'}
+                columns=${[...columnsOf(service), ...(mayDrain ? [action] : [])]} />
+            ${data.exists && html`<${Departures} service=${service} departures=${data.departures} since=${data.departuresSince} />`}`}
         ${chosen && html`<${chosen.Dialog} service=${service} id=${chosen.id} drain=${chosen.drain} isLastUp=${isLastUp(chosen)}
             done=${done} closed=${() => setChosen(undefined)} />`}`;
 }

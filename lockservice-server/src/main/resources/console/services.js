@@ -1,7 +1,7 @@
 // All services, the worst first.
 
 import {html, useMemo} from './htm.js';
-import {get} from './api.js';
+import {get, getAll} from './api.js';
 import {GoTo} from './below.js';
 import {Instance} from './instance.js';
 import {useLive} from './live.js';
@@ -51,16 +51,8 @@ export async function readServices(cell, user, search, signal) {
 }
 
 /** The cell lists services by name, so the worst one may be on its last page. */
-async function readAll(search, signal) {
-    const path = `v1/services?status=any${search && `&search=${encodeURIComponent(search)}`}`;
-    const services = [];
-    let next;
-    do {
-        const page = await get(next ? `${path}&after=${encodeURIComponent(next)}` : path, signal);
-        services.push(...page.services);
-        next = page.next;
-    } while (next);
-    return services;
+function readAll(search, signal) {
+    return getAll('services', after => get(`v1/services?status=any${search && `&search=${encodeURIComponent(search)}`}${after}`, signal));
 }
 
 const rank = service => CONDITIONS.indexOf(conditionOf(service));

@@ -1,10 +1,10 @@
 // Sessions: programs that are connected, and what they hold.
 
-import {html, useState} from './htm.js';
-import {get, getPart} from './api.js';
+import {html, useMemo, useState} from './htm.js';
+import {get, getAll, getPart} from './api.js';
 import {useLive, usePages} from './live.js';
 import {Action, Badge, Filter, Lease, Machine, NameLink, Problem, count, duration, machineOf} from './parts.js';
-import {Pages, Table} from './table.js';
+import {LongTable, Pages, noteOn} from './table.js';
 
 export const Sessions = ({name}) => (name ? html`<${Session} id=${name.slice(1)} />` : html`<${List} />`);
 
@@ -13,20 +13,22 @@ const metadata = session => Object.entries(session.metadata).map(([key, value]) 
 /** The cell has none for callers without credentials, and for sessions from before it had strict ACLs. */
 const principal = session => session.principal || '–';
 
+/** The sessions that the user may look at. */
+export const readSessions = signal => getAll('sessions', after => get(`v1/sessions?limit=1000${after}`, signal));
+
 function List() {
     const [text, setText] = useState('');
-    const pages = usePages();
-    const {data, problem} = useLive(signal => get(`v1/sessions?limit=200${pages.query}`, signal), 2_000, pages.query);
-    const found = data && data.sessions.filter(session =>
+    const {data, problem} = useLive(readSessions, 2_000);
+    const found = useMemo(() => data?.filter(session =>
         [session.client, machineOf(session), session.principal || '', session.session, metadata(session)].some(each => each.includes(text)))
         // The cell's order is that of the random ids.
-        .sort((a, b) => a.client.localeCompare(b.client));
+        .sort((a, b) => a.client.localeCompare(b.client)), [data, text]);
     return html`
         <div class="title"><h1>Sessions</h1><${Filter} label="Client, machine, principal, id" value=${text} onChange=${setText} /></div>
         <${Problem} problem=${problem} />
         ${data && html`
-            <${Table} label="Sessions" kind="sessions" keyOf=${session => session.session} rows=${found} pages=${pages} next=${data.next}
-                empty=${text ? 'No session here has that in its client, machine, principal, id or metadata.' : 'No program has a session.'} columns=${[
+            <${LongTable} label="Sessions" kind="sessions" keyOf=${session => session.session} rows=${found} what=${text} note=${noteOn(data)}
+                empty=${text ? 'No session has that in its client, machine, principal, id or metadata.' : 'No program has a session.'} columns=${[
                     ['Client', session => html`<a href=${`#/sessions/${session.session}`}>${session.client || 'without a name'}</a>`, '',
                         session => session.client],
                     ['Machine', session => html`<${Machine} of=${session} />`, '', machineOf],

@@ -12,10 +12,11 @@ export const STATUSES = [
 
 /** What a service can be, by its counts of instances. The worst is first, and the first that holds counts. */
 export const CONDITIONS = [
-    {text: 'none up', level: 'bad', holds: counts => counts.up === 0},
+    {text: 'none up', level: 'bad', holds: counts => counts.up === 0 && !counts.retired},
     {text: 'some down', level: 'warn', holds: counts => counts.down > 0},
     {text: 'some draining', level: 'main', holds: counts => counts.draining > 0},
-    {text: 'all up', level: 'good', holds: () => true},
+    {text: 'all up', level: 'good', holds: counts => !counts.retired},
+    {text: 'only old drains', holds: () => true},
 ];
 
 export const countsOf = instances =>
@@ -25,7 +26,7 @@ export const conditionOf = counts => CONDITIONS.find(each => each.holds(counts))
 
 export function Condition({counts}) {
     const {level, text} = conditionOf(counts);
-    return html`<${Badge} level=${level}>${counts.up + counts.down + counts.draining === 0 ? 'no instance left' : text}<//>`;
+    return html`<${Badge} level=${level}>${counts.up + counts.down + counts.draining === 0 && !counts.retired ? 'no instance left' : text}<//>`;
 }
 
 export const StatusBadge = ({status}) => html`<${Badge} level=${STATUSES.find(each => each.status === status)?.level}>${status}<//>`;

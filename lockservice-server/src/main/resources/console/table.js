@@ -1,8 +1,9 @@
 // Tables that the user can sort, and their pages.
 
 import {html, useLayoutEffect, useMemo, useState} from './htm.js';
-import {useSlice} from './live.js';
-import {count} from './parts.js';
+import {MAX_ENTRIES} from './api.js';
+import {useLive, useSlice} from './live.js';
+import {Problem, count} from './parts.js';
 
 /** Puts `a2` before `a10`. */
 const TEXTS = new Intl.Collator('en', {numeric: true});
@@ -42,7 +43,7 @@ function OrderChoice({columns, order, onOrder}) {
 }
 
 /** The roles keep the table one for screen readers when its layout is no longer that of a table. */
-function Rows({label, kind, columns, rows, keyOf, empty, isPart, order, onOrder}) {
+function Rows({label, kind, columns, rows, keyOf, empty, note, order, onOrder}) {
     // A browser takes the focus from a row that moves.
     const focused = document.activeElement;
     useLayoutEffect(() => {
@@ -51,7 +52,7 @@ function Rows({label, kind, columns, rows, keyOf, empty, isPart, order, onOrder}
     if (rows.length === 0) return html`<p class="empty">${empty}</p>`;
     return html`<div class="list">
         ${rows.length > 1 && html`<${OrderChoice} columns=${columns} order=${order} onOrder=${onOrder} />`}
-        <p class="quiet" role="status">${isPart && order && 'Only this page is sorted. The other pages have more rows.'}</p>
+        <p class="quiet" role="status">${note}</p>
         <table role="table" class=${kind} aria-label=${label}>
             <thead role="rowgroup">
                 <tr role="row">${columns.map(column => html`<${Heading} column=${column} order=${order} onOrder=${onOrder} />`)}</tr>
@@ -78,18 +79,28 @@ export function Pages({pages, next}) {
     </p>`;
 }
 
+/** What to say above a list of which the console has read only the beginning. */
+export const noteOn = entries => entries.length >= MAX_ENTRIES && `The console reads only the first ${count(MAX_ENTRIES)} entries of this list.`;
+
 /**
  * A table that becomes a list of cards on a phone.
  *
  * @param columns each is `[heading, row => content, class, row => text or number to sort by]`; the last two may be missing
- * @param pages from `usePages`, if the cell sends the rows in pages. `next` is then the cursor of the next one
+ * @param pages from `usePages`, if the cell sends the rows in pages. `next` is then the cursor of the next page, and `readAll(signal)`
+ *     returns the rows of all pages. The table calls it only while the user sorts
  */
-export function Table({rows, pages, next, ...table}) {
+export function Table({rows, pages, next, readAll, ...table}) {
     const [order, setOrder] = useState();
+    const needsAll = Boolean(order && pages && (pages.number > 1 || next));
+    const {data: all, problem} = useLive(signal => (needsAll ? readAll(signal) : undefined), 30_000, needsAll);
+    const whole = useMemo(() => sorted(all ?? [], table.columns, order), [all, order]);
+    const slice = useSlice(whole, JSON.stringify(order));
+    const isWhole = needsAll && all !== undefined;
     return html`
-        <${Rows} ...${table} rows=${sorted(rows, table.columns, order)} order=${order} onOrder=${setOrder}
-            isPart=${pages !== undefined && (pages.number > 1 || Boolean(next))} />
-        ${pages && html`<${Pages} pages=${pages} next=${next} />`}`;
+        <${Problem} problem=${problem} />
+        <${Rows} ...${table} rows=${isWhole ? slice.rows : sorted(rows, table.columns, order)} order=${order} onOrder=${setOrder}
+            note=${isWhole ? noteOn(all) : needsAll && 'Reading the other pages…'} />
+        ${isWhole ? html`<${Pages} pages=${slice.pages} next=${slice.hasNext} />` : pages && html`<${Pages} pages=${pages} next=${next} />`}`;
 }
 
 /** A `Table` that sorts all its rows and shows them in pages. These begin anew when `what` changes. */

@@ -518,7 +518,7 @@ class ConsoleNamesTest {
     }
 
     @Test
-    void aSearchFindsNamesBelowAndASortSaysThatItCoversOnePage() throws Exception {
+    void aSearchFindsNamesBelowAndASortCoversAllPages() throws Exception {
         put("many/deep/er/Needle.yaml", "");
         for (int from = 0; from < 500; from += 100) {
             List<JsonObject> writes = new ArrayList<>();
@@ -531,10 +531,9 @@ class ConsoleNamesTest {
         browser.awaitRows("deep/", "f0 ", "f1 ", "f10 ");
         browser.button("Name");
         browser.awaitRows("deep/", "f0 ", "f1 ", "f2 ");
-        browser.await("Only this page is sorted.");
         browser.button("Size");
         browser.press(Browser.ENTER);
-        browser.awaitRows("f277 ", "f276 ");
+        browser.awaitRows("f499 ", "f498 ");
         assertEquals(
                 "Size descending",
                 browser.run(
@@ -555,7 +554,6 @@ class ConsoleNamesTest {
         browser.show(360, 800, "light");
         browser.click("//option[.='Size, descending']");
         browser.awaitRows("f499 ", "f498 ");
-        assertFalse(browser.run("return document.body.innerText").contains("Only this page"));
         browser.checkAndSave("search");
         browser.fill("Search names", "many");
         browser.await("No name below this directory has that.");

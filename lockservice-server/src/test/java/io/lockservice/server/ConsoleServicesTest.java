@@ -183,10 +183,13 @@ class ConsoleServicesTest {
                 "b down the check got HTTP 503",
                 "c down the connection of the check was refused",
                 "d draining new kernel",
-                "e absent",
-                "a up 127.0.0.1:");
+                "a up 127.0.0.1:",
+                "e absent");
         browser.go("services/video", "[fd00::4]:8080");
         browser.go("services/y-lost", "No instance is registered under this name.");
+        browser.await("deregistered");
+        browser.await("10.3.0.6:8080");
+        browser.go("services/y-lots", "There is no service with this name.");
         browser.go("services/100%", "100%");
     }
 
@@ -284,7 +287,7 @@ class ConsoleServicesTest {
         calls.awaitAudited("\"drain\"", "/services/web/a", "läuft heiß");
 
         confirm("Undo drain: a", "cool again");
-        browser.awaitRows("b", "c", "d", "e absent", "a up");
+        browser.awaitRows("b", "c", "d", "a up", "e absent");
         calls.awaitAudited("\"undrain\"", "/services/web/a", "cool again");
         confirm("Undo drain: e", "scrapped");
         browser.awaitRows("b", "c", "d", "a up");
