@@ -24,7 +24,6 @@ final class ClientDrain {
 
     private final long askingMs;
     private final Set<Drainable> drained = new HashSet<>();
-    private final Set<Drainable> asked = new HashSet<>();
 
     ClientDrain(long timeoutMs) {
         this.askingMs = Math.max(1, timeoutMs * ASKING_PERCENT / 100);
@@ -46,19 +45,16 @@ final class ClientDrain {
 
     /** Drains the connections that are due after {@code elapsedMs}. Returns whether all clients have left. */
     boolean step(Collection<Drainable> open, long elapsedMs) {
-        List<Drainable> waiting =
-                open.stream().filter(each -> !drained.contains(each)).toList();
-        long total = drained.size() + waiting.size();
+        long total = drained.size()
+                + open.stream().filter(each -> !drained.contains(each)).count();
         long due = BURST + Math.max(elapsedMs / MAX_INTERVAL_MS, total * elapsedMs / askingMs);
-        for (Drainable each : waiting) {
-            if (drained.size() >= due) {
-                return false;
+        boolean waits = false;
+        for (Drainable each : open) {
+            if (drained.size() < due) {
+                drained.add(each);
             }
-            drained.add(each);
-            if (each.drain()) {
-                asked.add(each);
-            }
+            waits |= !drained.contains(each) || each.drain();
         }
-        return open.stream().noneMatch(asked::contains);
+        return !waits;
     }
 }

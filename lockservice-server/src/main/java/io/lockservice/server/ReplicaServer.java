@@ -505,6 +505,11 @@ public final class ReplicaServer {
     private Future<Void> handOverAndClose(long timeoutMs) {
         Promise<Void> idle = Promise.promise();
         execute(() -> {
+            LOG.log(
+                    Level.INFO,
+                    "replica {0}: shutting down gracefully, with {1} client connections",
+                    id,
+                    servers.connections().size());
             parts.driver().resign();
             parts.driver().prepareStop();
             long startNanos = System.nanoTime();
@@ -529,6 +534,10 @@ public final class ReplicaServer {
     private boolean hasClientsToMove(ClientDrain drain, long elapsedMs) {
         if (!ClientDrain.canOthersServe(status().cell(), id)) {
             return false;
+        }
+        if (status().leader() == id) {
+            // It has won an election meanwhile.
+            parts.driver().resign();
         }
         ClientSockets.stopAccepting();
         return !drain.step(servers.connections(), elapsedMs);

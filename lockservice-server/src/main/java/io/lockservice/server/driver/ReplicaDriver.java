@@ -321,9 +321,8 @@ public final class ReplicaDriver implements ReplicaCalls {
         return callId;
     }
 
-    /** A client that leaves a stopping replica repeats its call elsewhere, and must find its place in the queue of a lock. */
     private void abandonCall(long callId) {
-        if (openCalls.remove(callId) != null && !stopped && !isStopping) {
+        if (openCalls.remove(callId) != null && !stopped) {
             abandonedCallIds.add(callId);
             scheduleStep();
         }

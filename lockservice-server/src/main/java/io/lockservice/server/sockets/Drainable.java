@@ -3,9 +3,10 @@ package io.lockservice.server.sockets;
 /** A connection that a replica moves to another replica during its graceful shutdown. Threading: the replica's event loop. */
 public interface Drainable {
     /**
-     * Asks the client to leave, or closes the connection if the client does not understand such a request.
+     * Asks the client to leave, or closes the connection if the client does not understand such a request. The replica calls this
+     * repeatedly, from the turn of this connection until the connection has closed.
      *
-     * @return whether the client was asked, and will close the connection itself
+     * @return whether the replica should still wait for this connection
      */
     boolean drain();
 }

@@ -1,5 +1,6 @@
 package io.lockservice.server.process;
 
+import static io.lockservice.process.Waiting.await;
 import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,6 +18,9 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -146,6 +150,50 @@ final class GracefulShutdownTest {
             // This write follows any withdrawal that the replica has sent to the leader.
             ask(slowClient, 1, "PUT", "/v1/files/ls/test/x");
             assertContains(holder.get(LOCK).body().toString(), waiting);
+        }
+    }
+
+    @Test
+    void aRequestWhoseBodyIsStillArrivingGetsItsResponse() throws Exception {
+        URI uri = cell.uri(follower, "");
+        try (Socket upload = new Socket(uri.getHost(), uri.getPort())) {
+            String head = "PUT /v1/files/ls/test/x HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n";
+            upload.getOutputStream().write((head + "a").getBytes(StandardCharsets.US_ASCII));
+            try (WebSocketWire other = channelThatAcceptsDrain(follower)) {
+                cell.signal(follower, "TERM");
+                other.read();
+            }
+            upload.getOutputStream().write('b');
+            assertContains(new String(upload.getInputStream().readAllBytes(), StandardCharsets.UTF_8), "HTTP/1.1 201");
+            cell.awaitExit(follower);
+        }
+    }
+
+    @Test
+    void aWaiterThatHangsUpBeforeItsTurnLeavesTheQueue() throws Exception {
+        List<WebSocketWire> earlier = new ArrayList<>();
+        try (ChannelClient holder = new ChannelClient(url(leader))) {
+            // These delay the waiter's turn by four seconds.
+            while (earlier.size() < 216) {
+                earlier.add(channelThatAcceptsDrain(follower));
+            }
+            holder.send("PUT", LOCK, null, SESSION + ": " + openSession(holder));
+            String waiting = openSession(holder);
+            try (ChannelClient waiter = new ChannelClient(url(follower))) {
+                waiter.begin("PUT", LOCK, "{\"waitMs\":60000}", SESSION + ": " + waiting);
+                until(
+                        "the request waits",
+                        () -> holder.get(LOCK).body().toString().contains(waiting));
+                cell.signal(follower, "TERM");
+                earlier.get(0).read();
+            }
+            await("the waiter has left")
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> !holder.get(LOCK).body().toString().contains(waiting));
+        } finally {
+            for (WebSocketWire each : earlier) {
+                each.close();
+            }
         }
     }
 }

@@ -75,6 +75,7 @@ final class Channel implements WebSocketConnection.Listener, Drainable {
      */
     private final Map<Long, IncomingBody> arriving = new LinkedHashMap<>();
 
+    private boolean isDrained;
     private int keepAlives;
     private int inLine;
     private long ownBytesLeft = OWN_BYTES;
@@ -383,12 +384,19 @@ final class Channel implements WebSocketConnection.Listener, Drainable {
 
     @Override
     public boolean drain() {
-        if (acceptsDrain) {
-            send("{\"drain\":true}");
-        } else {
-            stop();
+        if (!isDrained) {
+            isDrained = true;
+            if (acceptsDrain) {
+                send("{\"drain\":true}");
+            } else {
+                stop();
+            }
         }
         return acceptsDrain;
+    }
+
+    boolean isDrained() {
+        return isDrained;
     }
 
     /** Closes the channel because the replica is stopping. */

@@ -105,6 +105,11 @@ final class ChannelRequest implements RequestTransport {
     // The request
 
     @Override
+    public boolean isDrained() {
+        return channel.isDrained();
+    }
+
+    @Override
     public HttpMethod method() {
         HttpMethod method = message.method();
         return method == null ? NO_METHOD : method;

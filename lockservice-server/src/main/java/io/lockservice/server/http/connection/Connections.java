@@ -40,8 +40,8 @@ public final class Connections {
     /** One sweep closes no more idle connections than this, because each takes a system call. */
     private static final int CLOSED_AT_ONCE = 1_000;
 
-    /** A request that has taken this long is a long poll or a stream, and a graceful shutdown does not wait for its response. */
-    private static final long LONG_REQUEST_NANOS = 500 * NANOS_PER_MS;
+    /** How long a graceful shutdown waits for the first request of a new connection. */
+    private static final long FIRST_REQUEST_NANOS = 500 * NANOS_PER_MS;
 
     /** Connections that have not said who calls are one tenant, so that silent ones leave room for those with credentials. */
     private static final Tenant UNIDENTIFIED = new Tenant(Tenant.Kind.CONNECTION, "without a request");
@@ -204,7 +204,6 @@ public final class Connections {
         @Nullable Use use = open.get(connection);
         if (use != null) {
             use.exchange = exchange;
-            use.requestNanos = nanoClock.getAsLong();
         }
     }
 
@@ -236,8 +235,6 @@ public final class Connections {
                 .limit(CLOSED_AT_ONCE)
                 .toList();
         idle.forEach(HttpConnection::close);
-        // The request of a drained connection may have turned out to be a long poll.
-        open.values().stream().filter(each -> each.isDrained).toList().forEach(Use::drain);
     }
 
     private boolean isIdle(Use use, long now) {
@@ -258,7 +255,6 @@ public final class Connections {
         private boolean ending;
         private long requests;
         private @Nullable Exchange exchange;
-        private long requestNanos;
         private boolean isDrained;
 
         Use(HttpConnection connection, RequestDecoder decoder, Caller caller, FairLimiter.Part place, long now) {
@@ -274,10 +270,10 @@ public final class Connections {
         public boolean drain() {
             isDrained = true;
             if (exchange != null) {
-                exchange.closeAfterReply(nanoClock.getAsLong() - requestNanos >= LONG_REQUEST_NANOS);
+                exchange.drain();
             }
             closeIfDrained();
-            return false;
+            return inFlight > 0 || (requests == 0 && nanoClock.getAsLong() - idleSinceNanos < FIRST_REQUEST_NANOS);
         }
 
         void closeIfDrained() {

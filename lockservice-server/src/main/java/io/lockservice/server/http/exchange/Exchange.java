@@ -81,6 +81,7 @@ public final class Exchange {
     private @Nullable Sequencer ownFence;
     private boolean isUncounted;
     private @Nullable InFlightRequest wait;
+    private boolean isSentAway;
     private @Nullable ReplyTurn turn;
     private final long startNanos = System.nanoTime();
     private long grantedWaitMs;
@@ -442,7 +443,10 @@ public final class Exchange {
             waiting().writes(what, askedNanos);
         }
         waiting().whenGone(() -> {
-            gone.run();
+            // A client that was sent away repeats its call elsewhere, and must find its place in the queue of a lock.
+            if (!isSentAway && !transport.isDrained()) {
+                gone.run();
+            }
             caller().abandoned(call);
             if (traced != null && !waiting().isRefused()) {
                 traced.left();
@@ -731,14 +735,20 @@ public final class Exchange {
         }
     }
 
-    /** Tells the client that the connection closes because the replica is stopping. If {@code endsWait}, a waiting request fails now. */
-    public void closeAfterReply(boolean endsWait) {
-        if (wait != null && !wait.isStream() && !transport.isOver()) {
+    /** The connection closes after this request, because the replica is stopping. A long poll or a stream ends now. */
+    public void drain() {
+        InFlightRequest current = wait;
+        if (current == null) {
+            return;
+        } else if (!current.isStream() && !transport.isOver()) {
             header("Connection", "close");
         }
-        if (wait != null && endsWait) {
-            InFlightRequest ended = wait;
-            guard(() -> ended.refuse(ReplicaDriver.STOPPING));
+        if (current.isLong()) {
+            isSentAway = true;
+            guard(
+                    current.isStream()
+                            ? ownConnection("a stream")::cutOff
+                            : () -> current.refuse(ReplicaDriver.STOPPING));
         }
     }
 

@@ -32,6 +32,10 @@ final class InFlightRequest {
     /** A write that does not ask to wait may take this long, because its caller learns the outcome only from the reply. */
     private static final long FINISH_NANOS = 1_000_000_000;
 
+    /** A read that has taken this long is a long poll. */
+    private static final long LONG_READ_NANOS = 500_000_000;
+
+    private final long startNanos = System.nanoTime();
     private final Exchange exchange;
     private final RequestTransport transport;
     private final ServerContext server;
@@ -163,6 +167,11 @@ final class InFlightRequest {
                     .cutOff();
         }
         return true;
+    }
+
+    /** Whether this is a stream, a long poll, or a write that has had its time to finish. */
+    boolean isLong() {
+        return isStream() || System.nanoTime() - (writes ? finishNanos : startNanos + LONG_READ_NANOS) >= 0;
     }
 
     /** Whether the reply has begun as a stream. */

@@ -48,6 +48,11 @@ public interface RequestTransport {
         return Input.Called.NO_ORDERING_KEY;
     }
 
+    /** Whether a graceful shutdown has asked the client to leave, or has closed its connection. */
+    default boolean isDrained() {
+        return false;
+    }
+
     /** False if the request has its memory or its connection from a reserve, which it must leave soon. */
     default boolean mayWait() {
         return true;
