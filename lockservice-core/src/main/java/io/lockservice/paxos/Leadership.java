@@ -411,7 +411,8 @@ public final class Leadership {
 
     /** Makes an idle leader propose a no-op, which tests the disks of the followers. */
     public void proposeNoOpIfIdle(long nowNanos) {
-        if (leader != null) {
+        settleConfiguration(nowNanos);
+        if (leader != null && !isDiskBehind()) {
             leader.proposeNoOpIfIdle(nowNanos);
         }
     }
