@@ -153,6 +153,10 @@ func (k *call) run(ctx context.Context) (*Response, error) {
 			timer.Stop()
 			if k.asks && k.retry == nil && left.follows(k.open[len(k.open)-1]) {
 				moved := k.open[len(k.open)-1]
+				if !k.isPoll {
+					// The wait of the program's own request begins again.
+					k.deadline = shorter(k.deadline+shorter(since(moved.started), k.Wait), repeatable)
+				}
 				k.send(left.next, false)
 				moved.cancelIfDraining()
 			}

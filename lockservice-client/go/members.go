@@ -168,8 +168,13 @@ func (m *members) leaveDraining(from *replica, old *channel) {
 	old.retire()
 }
 
-// successorOf returns the first other address that serves. Last it tries a new connection, in case from is a proxy.
+// successorOf returns the first address that serves. If from may be a proxy, a new connection to it comes first.
 func (m *members) successorOf(from *replica) *replica {
+	if !m.lists(from) {
+		if from.reconnect(true); m.serves(from) {
+			return from
+		}
+	}
 	order := m.from(nil)
 	if m.spreads.Load() {
 		inOwnOrder(order)
@@ -178,9 +183,6 @@ func (m *members) successorOf(from *replica) *replica {
 		if each != from && m.serves(each) {
 			return each
 		}
-	}
-	if from.reconnect(true); m.serves(from) {
-		return from
 	}
 	return nil
 }

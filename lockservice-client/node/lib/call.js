@@ -116,9 +116,12 @@ class Call {
         while (this.leftMs() > 0 && (this.#asks || this.#open.length > 0) && !signal?.aborted) {
             const latest = this.#open.at(-1);
             const departure = this.#departures.splice(0).find(({ follows }) => latest && follows(latest));
-            if (this.#asks && !this.#retry && departure) {
+            if (this.#asks && !this.#retry && departure && latest) {
+                // The wait of the program's own request begins again.
+                const waitedMs = this.#options.isPoll ? 0 : Math.min(latest.elapsed(), latest.waitMs);
+                this.#deadlineMs = Math.min(this.#deadlineMs + waitedMs, REPEATABLE_MS);
                 this.#send(departure.next);
-                latest?.cancelIfDraining();
+                latest.cancelIfDraining();
             } else if (this.#asks && this.#nowMs() >= this.#dueMs) this.#ask();
             const untilMs = this.#asks ? Math.min(this.#dueMs, this.#deadlineMs) : this.#deadlineMs;
             await pause(Math.min(untilMs - this.#nowMs(), this.leftMs()), [signal, this.#woken.signal], isBackground);

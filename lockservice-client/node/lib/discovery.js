@@ -108,13 +108,16 @@ async function leaveDraining(cell, from, old) {
     old.retire();
 }
 
-/** The first other address that serves. Last it tries a new connection, in case `from` is a proxy. @param {Cell} cell @param {Replica} from */
+/** The first address that serves. If `from` may be a proxy, a new connection to it comes first. @param {Cell} cell @param {Replica} from */
 async function successorOf(cell, from) {
     const others = cell.members.usable.filter((each) => each !== from);
     if (cell.members.spreads) others.sort((a, b) => a.seemedFar - b.seemedFar || a.rank - b.rank);
+    if (!cell.members.lists(from)) {
+        from.reconnect(true);
+        others.unshift(from);
+    }
     for (const each of others) if (await serves(cell, each)) return each;
-    from.reconnect(true);
-    return (await serves(cell, from)) ? from : undefined;
+    return undefined;
 }
 
 module.exports = { discover, keepReturning, leaveDraining };

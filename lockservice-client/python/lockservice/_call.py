@@ -159,6 +159,9 @@ class Call:
         def step() -> None:
             if self._asks and not self._retry and self._open and follows(*self._latest()):
                 moved, _ = self._latest()
+                if not self._timing.is_poll:
+                    # The wait of the program's own request begins again.
+                    self._deadline = min(self._deadline + min(moved.started.elapsed(), self._wait), _REPEATABLE_SECONDS)
                 self._send(successor)
                 moved.on_moved()
 

@@ -101,13 +101,14 @@ class Discovery:
             old.post(lambda: old.close("the replica is stopping"))
 
     def _successor_of(self, replica: Replica) -> Replica | None:
-        """The first other address that serves. Last it tries a new connection, in case the address is a proxy."""
-        usable = self._cell.replicas.members.usable()
-        for each in self._order.in_order(usable) if self._order else usable:
-            if each is not replica and self._serves(each):
-                return each
-        replica.reconnect(is_urgent=True)
-        return replica if self._serves(replica) else None
+        """The first address that serves. If this address may be a proxy, a new connection to it comes first."""
+        members = self._cell.replicas.members
+        order = self._order.in_order(members.usable()) if self._order else members.usable()
+        candidates = [each for each in order if each is not replica]
+        if replica.address not in members.listed:
+            replica.reconnect(is_urgent=True)
+            candidates.insert(0, replica)
+        return next(filter(self._serves, candidates), None)
 
     def _follow(self) -> None:
         order = Spreader()

@@ -8,6 +8,7 @@ import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.EventApi;
 import io.lockservice.client.calls.Raw;
 import io.lockservice.client.protocol.SameCell;
+import io.lockservice.client.transport.ReplicaLeftException;
 import io.vertx.core.Future;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -67,6 +68,9 @@ public final class Changes {
                     return next(waitMs);
                 })
                 .recover(failure -> {
+                    if (failure.getCause() instanceof ReplicaLeftException) {
+                        return next(0);
+                    }
                     since = UNKNOWN;
                     return Problems.isCode(failure, ProblemCode.COMPACTED)
                             ? next(waitMs)

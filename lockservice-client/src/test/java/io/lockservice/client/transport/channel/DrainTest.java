@@ -8,6 +8,7 @@ import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.calls.EventApi;
+import io.lockservice.client.coordination.Changes;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.LockOptions;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -101,6 +103,16 @@ final class DrainTest {
         fixture.time.advanceMs(2_500);
         assertThat(ClientFixture.failure(LockHeldException.class, waiting).holders())
                 .hasSize(1);
+    }
+
+    @Test
+    void theRecipesKeepTheirPosition() {
+        Changes changes = new Changes(connect(false), NAME);
+        fixture.now(changes.next(20_000));
+        Future<Changes.Batch> batch = changes.next(20_000);
+        fixture.time.advanceMs(500);
+        drain();
+        assertThat(ClientFixture.result(batch)).isEqualTo(new Changes.Batch(Set.of(), true));
     }
 
     @Test
