@@ -179,7 +179,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         this.onFailure = onFailure;
         this.bootstrapLog = new BootstrapLog(replica.id());
         this.leaderLog = new LeaderLog(replica.id());
-        this.hungDiskLog = new HungDiskLog(replica.id(), ForkJoinPool.commonPool()::execute);
+        this.hungDiskLog = new HungDiskLog(replica.id(), ForkJoinPool.commonPool());
         this.versionLog = new VersionLog(replica.id());
         this.hasEverHadAcls = replica.hasAcls();
         this.status = replica.status();
