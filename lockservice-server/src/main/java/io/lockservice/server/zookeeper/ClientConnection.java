@@ -429,7 +429,7 @@ final class ClientConnection implements Drainable {
 
     @Override
     public boolean drain() {
-        close(ZooKeeperPort.STOPPING);
+        close(ZooKeeperPort.stopping());
         return false;
     }
 }

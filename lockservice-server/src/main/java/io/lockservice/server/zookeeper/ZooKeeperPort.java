@@ -46,9 +46,6 @@ import org.jspecify.annotations.Nullable;
 public final class ZooKeeperPort {
     private static final Logger LOG = System.getLogger(ZooKeeperPort.class.getName());
 
-    static final Disconnect STOPPING =
-            new Disconnect(Reason.STOPPING, "this replica stops; the session goes on at another one");
-
     private static final long SWEEP_MS = 500;
 
     /** Clients stay through a change of leader. If it takes longer than this, the fault is probably with this replica. */
@@ -297,7 +294,7 @@ public final class ZooKeeperPort {
         Promise<Void> closed = Promise.promise();
         context.runOnContext(here -> {
             stopWaiting.run();
-            closeAll(STOPPING);
+            closeAll(stopping());
             port.log().endPeriods(true);
             Future.join(servers.stream().map(NetServer::close).toList())
                     .<Void>mapEmpty()
@@ -318,6 +315,10 @@ public final class ZooKeeperPort {
             readyNanos = System.nanoTime();
         }
         return System.nanoTime() - readyNanos > WITHOUT_LEADER_NANOS;
+    }
+
+    static Disconnect stopping() {
+        return new Disconnect(Reason.STOPPING, "this replica stops; the session goes on at another one");
     }
 
     Disconnect cutOff() {
