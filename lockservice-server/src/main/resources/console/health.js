@@ -42,7 +42,7 @@ export function findings(cell, metrics, latest) {
             add('warn', `${name} is too old.`, replica.refusal);
         } else if (replica.reachable === false && observes(replica)) {
             add('warn', `${name} does not answer.`, `The cell does not need it. Read its log on ${replica.host}, and check its network.`);
-        } else if (replica.reachable === false) {
+        } else if (replica.reachable === false && !replica.problem?.includes('disk')) {
             add('warn', `${name} does not answer.`, `Check its process on ${replica.host}, and its network.`);
         } else if (replica.lagSlots > LAGGING_SLOTS) {
             add('warn', `${name} is ${plural(replica.lagSlots, 'slot')} behind.`,

@@ -6,6 +6,7 @@ import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.Member;
 import io.lockservice.paxos.PeerView;
+import io.lockservice.replica.peers.Links;
 import io.lockservice.tolerance.Spares;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -71,7 +72,8 @@ record CellView(
         // A new leader does not treat any follower as silent yet, so a follower must also have reported its chosen
         // prefix.
         if (!view.reachable() || view.chosenSlot() < 0) {
-            return Spares.SILENT;
+            // A replica needs its disk to answer a new leader.
+            return said.problem().equals(Links.CANNOT_WRITE) ? Links.CANNOT_WRITE : Spares.SILENT;
         } else if (rooms.apply(said.id()) == DiskSpace.NONE) {
             return "has a full disk";
         }

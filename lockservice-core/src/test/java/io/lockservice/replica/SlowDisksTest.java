@@ -21,6 +21,7 @@ import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Observer;
 import io.lockservice.sim.cluster.ProductionReplica;
 import io.lockservice.sim.cluster.Trace;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,6 +89,9 @@ class SlowDisksTest {
         }
         assertHandedOver();
         assertEquals("its disk is hung", cell.status(leader).hiccups().leaderChangeReason());
+        List<Reply.ReplicaHealth> health =
+                Check.present(cell.status(cell.leader()).cell().health(), "health");
+        assertEquals("cannot write to its disk", health.get(leader - 1).problem());
     }
 
     /** The leader cannot commit, and keeps its lease through the other follower. */

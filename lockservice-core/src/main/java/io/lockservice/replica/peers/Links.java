@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * the leader is gone, so all replicas exchange a {@link PeerReport}.
  */
 public final class Links implements Lines {
+    /** The problem of a replica whose disk is full, stalled or hung. */
+    public static final String CANNOT_WRITE = "cannot write to its disk";
+
     private static final long TELL_EVERY_MS = 1_000;
 
     /** How long a message shows that its link works. One report may be lost. */
@@ -230,7 +233,7 @@ public final class Links implements Lines {
                 links.add(new Reply.Link(other, heard.containsKey(other), heard.getOrDefault(other, -1)));
             }
         }
-        String problem = said.isStopping() ? "is stopping" : said.canWrite() ? "" : "cannot write to its disk";
+        String problem = said.isStopping() ? "is stopping" : said.canWrite() ? "" : CANNOT_WRITE;
         return new Reply.ReplicaHealth(id, problem, saidPriority, links);
     }
 
