@@ -248,9 +248,15 @@ final class SessionEventContractTest extends ContractTest {
         write(file, "1");
         write(file, "2");
         write(file, "3");
-        List<JsonObject> events = besideLeaders(told(session));
+        List<JsonObject> events = withoutContents(told(session));
         assertEquals(3, events.size());
         return events;
+    }
+
+    /** An event has the content only if that version is current at the responding replica, which may be behind. */
+    private static List<JsonObject> withoutContents(List<JsonObject> events) {
+        events.forEach(event -> event.remove("content"));
+        return besideLeaders(events);
     }
 
     @Test
@@ -261,12 +267,15 @@ final class SessionEventContractTest extends ContractTest {
         for (int replica = 1; replica <= REPLICAS; replica++) {
             byte[] body = "{\"ack\":0}".getBytes(StandardCharsets.UTF_8);
             Answer kept = Waiting.result(calls.begin(replica, "POST", session(session) + "/keepalive", body));
-            assertEquals(events, besideLeaders(kept.list("events")), "replica " + replica);
+            assertEquals(events, withoutContents(kept.list("events")), "replica " + replica);
         }
 
         Answer kept = acknowledge(session, events.get(1).getLong("seq"));
-        assertEquals(events.get(2), only(kept.list("events")));
-        assertEquals(events.get(2), only(keepAlive(session, "").list("events")), "acknowledged once and for all");
+        assertEquals(events.get(2), only(withoutContents(kept.list("events"))));
+        assertEquals(
+                events.get(2),
+                only(withoutContents(keepAlive(session, "").list("events"))),
+                "acknowledged once and for all");
         Answer empty = acknowledge(session, events.get(2).getLong("seq"));
         assertEquals(List.of(), besideLeaders(empty.list("events")));
         assertEquals(List.of(), besideLeaders(told(session)));
@@ -385,9 +394,7 @@ final class SessionEventContractTest extends ContractTest {
         moveLeader();
         write(file, "4");
 
-        List<JsonObject> after = besideLeaders(acknowledge(session, processed).list("events"));
-        // That content has been replaced meanwhile.
-        before.get(2).remove("content");
+        List<JsonObject> after = withoutContents(acknowledge(session, processed).list("events"));
         assertEquals(before.subList(1, 3), after.subList(0, 2));
         assertEquals(3, after.size());
         assertTrue(after.get(2).getLong("seq") > before.get(2).getLong("seq"), after.toString());
