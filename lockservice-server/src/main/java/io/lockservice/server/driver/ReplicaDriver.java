@@ -4,8 +4,6 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Content;
 import io.lockservice.api.Name;
-import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
@@ -86,12 +84,6 @@ public final class ReplicaDriver implements ReplicaCalls {
     private static final String DIVERGED_REASON = "the state differs from that of the majority";
 
     private static final String STOPPING_REASON = "this replica is stopping";
-
-    /** The response to the calls that are open when the replica stops. */
-    public static final Problem STOPPING = new Problem(
-            ProblemCode.STOPPING,
-            STOPPING_REASON
-                    + "; ask another one. Retry a write with the same Idempotency-Key, because it may have been executed");
 
     private static final Logger LOG = System.getLogger(ReplicaDriver.class.getName());
 

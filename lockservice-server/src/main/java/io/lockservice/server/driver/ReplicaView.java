@@ -2,6 +2,8 @@ package io.lockservice.server.driver;
 
 import io.lockservice.api.Content;
 import io.lockservice.api.Name;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
@@ -21,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  * {@link #entryPoints}, {@link #exposedZnodes}, {@link #contentOf}, {@link #originOf}, {@link #sizeOf}, {@link #newestEvents}, {@link #onSessionsEnded} and {@link #checkpointProgress}. Any thread may call the other methods.
  */
 public interface ReplicaView {
+    /** The response to the calls that are open when the replica stops. */
+    Problem STOPPING = new Problem(
+            ProblemCode.STOPPING,
+            "this replica is stopping; ask another one. Retry a write with the same Idempotency-Key,"
+                    + " because it may have been executed");
+
     /** Reads the state of this replica with all rights. Null if the read has to wait for a large change. */
     @Nullable
     Reply inspect(Request.Read request);

@@ -16,7 +16,7 @@ import io.lockservice.api.codec.ReplySize;
 import io.lockservice.replica.Input;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.ReplyQueue;
-import io.lockservice.server.driver.ReplicaDriver;
+import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.request.Accept;
@@ -745,10 +745,7 @@ public final class Exchange {
         }
         if (current.isLong()) {
             isSentAway = true;
-            guard(
-                    current.isStream()
-                            ? ownConnection("a stream")::cutOff
-                            : () -> current.refuse(ReplicaDriver.STOPPING));
+            guard(current.isStream() ? ownConnection("a stream")::cutOff : () -> current.refuse(ReplicaView.STOPPING));
         }
     }
 
