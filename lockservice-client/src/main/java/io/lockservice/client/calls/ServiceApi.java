@@ -97,7 +97,7 @@ public final class ServiceApi {
     public record Several(Map<String, List<Instance>> services, long revision) {}
 
     /** An older cell sends only {@code instanceCount}, which is the same as {@code up}. */
-    public record Count(String name, int instanceCount, int down, int draining, JsonNode json) {}
+    public record Count(String name, int instanceCount, int down, int draining, boolean retired, JsonNode json) {}
 
     public record ServicePage(List<Count> services, String next) implements Page {}
 
@@ -109,7 +109,6 @@ public final class ServiceApi {
             Map<String, String> headers,
             List<Change> changes) {}
 
-    /** {@code status} is null if the instance, its drain or its check is gone. */
     /**
      * What {@link Service#json} says about the past, with {@code status=any}. An older cell sends none of it, so {@code exists} is null.
      */
@@ -117,6 +116,7 @@ public final class ServiceApi {
 
     public record Departure(String id, String address, String time, String cause, String reason) {}
 
+    /** {@code status} is null if the instance, its drain or its check is gone. */
     public record Change(
             String time, String source, @Nullable String status, String reason) {}
 

@@ -65,7 +65,7 @@ class ServiceCommandsTest extends CommandTest {
         assertEquals(
                 List.of("10.0.0.1", "::1"),
                 run("services", "web", "--json").done().json().path("instances").findValuesAsText("address"));
-        run("services", "none").done();
+        assertTrue(run("services", "none").succeeded().err().contains("there is no service none"));
         register("3", Instance.at("10.0.0.3", 80).withTags("blue"));
         register("4", Instance.at("10.0.0.4", 80).withTags("eu"));
         assertEquals(

@@ -72,7 +72,9 @@ class ServiceStatusTest extends CommandTest {
         assertTrue(run("services", "web", "--status", "any").err().contains("drained, but not registered now: 1"));
         register("1", Health.UP);
         run("resolve", "web").failed(1, "there is no instance of web that is up");
-        String table = run("services", "web", "--status", "draining").done().out();
+        Ran draining = run("services", "web", "--status", "draining").succeeded();
+        assertTrue(draining.err().contains("drained  1 at 10.0.0.1:80: it was deregistered while"), draining.err());
+        String table = draining.out();
         assertTrue(table.endsWith("draining (operator)  größerer Kernel  program up\n"), table);
         assertEquals(
                 "{\"service\":\"web\",\"id\":\"1\",\"drained\":false}\n",
@@ -164,7 +166,7 @@ class ServiceStatusTest extends CommandTest {
             works.set(false);
             awaitHealth("down .*503");
             run("drain", "web", "1", "--reason", "repair").done();
-            String table = run("services", "web", "--status", "any").done().out();
+            String table = run("services", "web", "--status", "any").succeeded().out();
             assertTrue(table.matches("(?s).*draining .* repair +program up; check down: .*503\n"), table);
             String shown = run("services", "web", "1").done().out();
             assertTrue(shown.matches("(?s).*\ncheck +down +20[-0-9]+T.*503\n.*CHANGED.* check +up\n.*"), shown);

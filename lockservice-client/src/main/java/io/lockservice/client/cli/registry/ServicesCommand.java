@@ -109,7 +109,7 @@ public final class ServicesCommand extends CellCommand {
         for (ServiceApi.Count each : all) {
             if (status.label().equals(StatusOption.ANY) || count(each, status.label()) > 0) {
                 selected.add(each);
-            } else if (!status.isGiven() && !each.json().path("retired").asBoolean()) {
+            } else if (!status.isGiven() && !each.retired()) {
                 noneUp.add(each.name());
             }
         }
@@ -159,7 +159,10 @@ public final class ServicesCommand extends CellCommand {
         if (!status.isGiven() && !all.instances().isEmpty()) {
             console().note("no instance is up; see `lockctl services " + name + " --status any`");
         }
-        noteDepartures(name, Records.read(all.json(), ServiceApi.Past.class));
+        ServiceApi.Past past = Records.read(all.json(), ServiceApi.Past.class);
+        if (all.instances().isEmpty() || !past.departures().isEmpty()) {
+            noteDepartures(name, past);
+        }
     }
 
     /** These lines go to stderr, because scripts read each line of the output as an instance. */
