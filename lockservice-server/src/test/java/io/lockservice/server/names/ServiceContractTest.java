@@ -116,6 +116,20 @@ final class ServiceContractTest extends ContractTest {
     }
 
     @Test
+    void theRefusalForALockedNameSaysThatTheLockMustBeReleased() {
+        String web = unique("web");
+        String holder = open();
+        String session = open();
+        acquire("services/" + web + "/1", holder, "{}");
+        Answer refused = register(web, "1", session, HERE);
+        assertEquals("409 node-exists", refused.outcome());
+        assertTrue(refused.text().contains("the lock must be released"), refused.text());
+        release("services/" + web + "/1", holder);
+        send("DELETE", service(web) + "/1", "");
+        registered(web, "1", session);
+    }
+
+    @Test
     void anInstanceLivesAsLongAsItsSession() {
         String web = unique("web");
         String closing = open();

@@ -43,7 +43,7 @@ public final class RefusalAdvice {
             ending = switch (problem.code()) {
                 // A handle has its own advice: to open the node again.
                 case NO_SUCH_NODE -> session.handleFor(request) == null ? forMissingNodeOrParent(request) : null;
-                case NODE_EXISTS -> session.isImplicit() ? "; choose another id, or delete that instance first" : null;
+                case NODE_EXISTS -> forTakenName(problem, session);
                 case NOT_EMPTY ->
                     !isPlainHttp && request instanceof Request.DeleteNode delete && !delete.recursive()
                             ? BELOW_IN_VIEW
@@ -56,6 +56,13 @@ public final class RefusalAdvice {
         return ending == null
                 ? problem
                 : new Problem(problem.code(), Advice.removedFrom(problem.detail()) + ending, problem.extras());
+    }
+
+    private static @Nullable String forTakenName(Problem problem, RequestSession session) {
+        if (problem.extras() instanceof Problem.Owned owned && owned.owner() == null) {
+            return "; choose another id, or delete that instance first. If the name is locked, the lock must be released too";
+        }
+        return session.isImplicit() ? "; choose another id, or delete that instance first" : null;
     }
 
     private static @Nullable String forMissingNodeOrParent(Request request) {
