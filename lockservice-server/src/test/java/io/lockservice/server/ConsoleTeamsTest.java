@@ -159,7 +159,7 @@ class ConsoleTeamsTest {
         browser.await("These are the locks in /ls/test/a/reports.");
         browser.go("services", "You may not list all services.");
         browser.type("Another service", "a-new" + Browser.ENTER);
-        browser.await("No instance is registered under this name.");
+        browser.await("There is no service with this name.");
     }
 
     @Test
@@ -248,10 +248,10 @@ class ConsoleTeamsTest {
         browser.awaitRows(
                 "vm2 draining new kernel Drained by ada",
                 "vm3 draining new disk Drained by dave",
-                "vm4 absent not warmed up yet Drained by bob",
-                "vm1 up");
+                "vm1 up",
+                "vm4 absent not warmed up yet Drained by bob");
         assertEquals(
-                "Ask an operator,Undo drain,Undo drain,Drain",
+                "Ask an operator,Undo drain,Drain,Undo drain",
                 browser.run("return [...document.querySelectorAll('td.action')].map(each => each.innerText).join()"));
         check("maintenance");
         browser.go("services/a-web/vm2", "By ada, an operator. Only an operator can undo this drain.");
