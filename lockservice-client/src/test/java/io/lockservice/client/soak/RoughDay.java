@@ -28,8 +28,9 @@ import java.util.stream.Stream;
  *   <li>{@code stutter}: the leader runs for 0.1 s after each 0.3 s, and then after each 0.4 s.
  *   <li>{@code throttle}: the leader runs for 20 ms of each 100.
  *   <li>{@code loss}: 1 % of the packets are lost for 25 s.
- *   <li>{@code disk}: the leader's file system is frozen for 1.5, 3 and 15 s. The leader must stay.
- *   <li>{@code two-disks}: so is a follower's, both for 10 s. The leader must stay. Errors are allowed for writers.
+ *   <li>{@code disk}: the leader's file system is frozen for 1.5, 3 and 8 s, and the leader must stay. Then it is frozen for 15 s, and
+ *       the leader must hand over.
+ *   <li>{@code two-disks}: the file systems of the leader and a follower are frozen for 10 s. The leader must stay. Errors are allowed for writers.
  *   <li>{@code blip}: the network is gone for 1 s. Errors are allowed for plain requests.
  *   <li>{@code hang}, {@code death}: a follower and then the leader hang for 14 s, or their machines die. Errors are allowed for plain
  *       requests.
@@ -123,8 +124,7 @@ final class RoughDay {
                 () -> step(
                         "1 % of the packets are lost",
                         NOBODY, () -> faults.losePackets(ALL, 0.01, () -> letWork(Duration.ofSeconds(25))));
-            case "disk" ->
-                () -> keepsLeader("the leader's disk stalls for 1.5, 3 and 15 s", NOBODY, this::stallLeadersDisk);
+            case "disk" -> this::stallLeadersDisk;
             case "two-disks" -> this::stallTwoDisks;
             case "blip" -> () -> cutNetwork(BLIP);
             case "hang" ->
@@ -194,10 +194,15 @@ final class RoughDay {
     }
 
     private void stallLeadersDisk() throws Exception {
-        for (long ms : List.of(1_500, 3_000, 15_000)) {
-            letWork(BETWEEN);
-            faults.stallDisks(List.of(leader), ms);
-        }
+        keepsLeader("the leader's disk stalls for 1.5, 3 and 8 s", NOBODY, () -> {
+            for (long ms : List.of(1_500, 3_000, 8_000)) {
+                letWork(BETWEEN);
+                faults.stallDisks(List.of(leader), ms);
+            }
+        });
+        String name = "the leader's disk hangs for 15 s";
+        step(name, NOBODY, () -> faults.stallDisks(List.of(leader), 15_000));
+        report.check(cell.leader() != leader, name + ": the leader has stayed");
     }
 
     /** Writes must wait, but reads and keep-alives need no disk. */
