@@ -53,7 +53,7 @@ final class SecondCell {
 
     /** {@code earlier} is a checkpoint from the time of the faults, which may have sessions and unfinished work. */
     void live(Checkpoints.@Nullable File earlier) {
-        // A removed observer that is still running and listed in the files can join again, which would change the members.
+        // A removed observer can join again if it is still running and listed in the files.
         first.hosts().stream().filter(host -> !members.contains(host)).forEach(Host::crash);
         write(first, members.get(0), "backed-up");
         Checkpoints.File backup = earlier != null && random.nextInt(3) > 0 ? earlier : backUp();
