@@ -518,10 +518,7 @@ public final class ReplicaServer {
                 long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
                 boolean hasClients =
                         mayWait && elapsedMs < timeoutMs && hasClientsToMove(drain, elapsedMs - HAND_OVER_MS);
-                if (!hasClients
-                        && !(mayWait
-                                && elapsedMs < CHECKPOINT_MS
-                                && parts.driver().delaysStop())) {
+                if (!hasClients && !waitsForCheckpoint(elapsedMs)) {
                     bus.vertx().cancelTimer(timer);
                     parts.driver().stop();
                     idle.complete();
@@ -529,6 +526,10 @@ public final class ReplicaServer {
             });
         });
         return idle.future().compose(nothingOpen -> close());
+    }
+
+    private boolean waitsForCheckpoint(long elapsedMs) {
+        return mayWait && elapsedMs < CHECKPOINT_MS && parts.driver().delaysStop();
     }
 
     private boolean hasClientsToMove(ClientDrain drain, long elapsedMs) {

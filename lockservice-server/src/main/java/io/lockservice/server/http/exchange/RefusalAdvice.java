@@ -59,10 +59,11 @@ public final class RefusalAdvice {
     }
 
     private static @Nullable String forTakenName(Problem problem, RequestSession session) {
+        String advice = "; choose another id, or delete that instance first";
         if (problem.extras() instanceof Problem.Owned owned && owned.owner() == null) {
-            return "; choose another id, or delete that instance first. If the name is locked, the lock must be released too";
+            return advice + ". If the name is locked, the lock must be released too";
         }
-        return session.isImplicit() ? "; choose another id, or delete that instance first" : null;
+        return session.isImplicit() ? advice : null;
     }
 
     private static @Nullable String forMissingNodeOrParent(Request request) {
