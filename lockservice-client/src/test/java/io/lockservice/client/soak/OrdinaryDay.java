@@ -109,7 +109,7 @@ final class OrdinaryDay {
         report = new Report(cell, fleet);
     }
 
-    /** A third get only the observer, and a ninth only the proxy. The others get the voters in one order if they spread by themselves. */
+    /** A third get only the observer, and a ninth only the proxy. The others get the voters in one order if their client balances automatically. */
     static Program.Way wayOf(SoakCell cell, PrintedProxy.Running proxy, Kind kind, int number) {
         boolean hasObserver = cell.members.contains(SoakCell.OBSERVER);
         if (hasObserver && number / 3 % 3 == 0) {

@@ -318,7 +318,7 @@ public final class ZooKeeperPort {
     }
 
     static Disconnect stopping() {
-        return new Disconnect(Reason.STOPPING, "this replica stops; the session goes on at another one");
+        return new Disconnect(Reason.STOPPING, "this replica is stopping; the session continues at another replica");
     }
 
     Disconnect cutOff() {
