@@ -58,7 +58,8 @@ final class CoreArchitectureTest {
                             "java.util.function",
                             "java.util.regex",
                             "java.util.stream",
-                            "javax.net.ssl")
+                            "javax.net.ssl",
+                            "javax.security.auth.x500")
                     .or(belongToAnyOf(ByteArrayInputStream.class, IOException.class)));
 
     @ArchTest

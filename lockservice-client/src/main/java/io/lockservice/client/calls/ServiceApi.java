@@ -97,7 +97,12 @@ public final class ServiceApi {
     public record Several(Map<String, List<Instance>> services, long revision) {}
 
     /** An older cell sends only {@code instanceCount}, which is the same as {@code up}. */
-    public record Count(String name, int instanceCount, int down, int draining, boolean retired, JsonNode json) {}
+    public record Count(String name, int instanceCount, int down, int draining, JsonNode json) {
+        /** Whether only old drains remain of the service. An older cell does not report this. */
+        public boolean retired() {
+            return json.path("retired").asBoolean();
+        }
+    }
 
     public record ServicePage(List<Count> services, String next) implements Page {}
 
