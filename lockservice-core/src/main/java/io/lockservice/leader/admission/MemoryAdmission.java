@@ -189,7 +189,8 @@ public final class MemoryAdmission implements Duty {
 
     /**
      * Long verdicts and the outcomes of keys are the only ways in which changes of status could exhaust the heap. Each is limited for the
-     * caller alone, so nobody can use up the room of others. The checks count as an operator.
+     * caller alone, so nobody can use up the room of others. The checks count as an operator. The outcomes of an anonymous caller without a
+     * session cannot be attributed, so its changes with a key are rejected once the whole state is a quarter above its limit.
      */
     private boolean hasRoomForStatus(PendingCall write, long limit) {
         ClientCall call = write.call();

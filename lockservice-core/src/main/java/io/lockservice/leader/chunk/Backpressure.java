@@ -15,8 +15,9 @@ import java.util.TreeSet;
  * Slows down the writes that add events faster than the cell delivers them. No chunk takes anything from an ended session while events are
  * queued, so such writes could stop that work for good.
  *
- * <p>The estimate of a write's watchers misses some. So this class looks at what each command has really left in the queue. If that is a
- * surprise, later writes to the same watched nodes go one at a time too, until all work is done. Other writes do not wait.
+ * <p>The estimate of a write's watchers misses some, such as those of the nodes further down in a deleted tree. So this class looks at
+ * what each command has really left in the queue. If that is a surprise, later writes to the same watched nodes go one at a time too, until
+ * all work is done. Other writes do not wait.
  */
 final class Backpressure {
     private final StateMachine state;

@@ -18,6 +18,9 @@
  *
  * <ul>
  *   <li>Clients may not cache any read as long as the chunks still have nodes to change.
+ *   <li>Ending a session waits for a large ended session whose file it has open. For example, if A is being removed, B has opened
+ *       a file of A, and C uses that file's lock, then the end of B waits too.
+ *   <li>Opening a handle to watch a node waits until the queued events of that node have been delivered.
  *   <li>A conflicting write that is already in the log is applied as a no-op, and the leader proposes it again.
  *   <li>A call that is not held back gets the same reply as it would after the last chunk; {@code RandomConflictsTest} checks this. The one
  *       exception is a directory's child count, which includes a child that is being deleted until the last chunk is applied.

@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * Divides the memory and the time for large replies among the clients of all ports. A request needs a {@link Claim} before it sends one. It
  * keeps no reply while it waits, and reads again at its turn. So the queue adds almost nothing to the memory of the open requests.
  *
+ * <p>While a request waits, the queue disconnects clients that have stopped reading, and gives the freed memory to the newest requests
+ * first. Anonymous clients that never read therefore delay the large replies of others by about {@link #STALL_TICKS} ticks. A principal
+ * that never reads fills only its own share.
+ *
  * <p>Threading: the replica's event loop.
  */
 public final class ReplyQueue {
