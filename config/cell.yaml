@@ -1,64 +1,68 @@
-# The configuration of a cell. Give every replica the same file. To change a file while the cell runs, see "Changing a
-# setting" in docs/running/maintenance.md. Start a replica with
+# Sample configuration of a cell (cluster). Give every replica the same file. To change the file while the cell is running, see "Changing
+# a setting" in docs/running/maintenance.md. Start a replica with
 #
 #   lockservice-server --config cell.yaml --replica ID --data DIR
 #
-# Only `cell` and `replicas` are required. Every other key has its default here, so you can leave it out. But
-# `dns.staleTtlMs` is on here, and leave out `logPercent` only together with `logBytes`. If a key is unknown or a value is not allowed,
-# the replica does not start and prints one line that names the key and what is allowed. To get that line without a start:
+# Only `cell` and `replicas` are required. All other keys in this file are set to their defaults, so you can omit them, with two
+# exceptions: this file enables `dns.staleTtlMs`, and you should omit `logPercent` only if you also omit `logBytes`. If a key is unknown
+# or a value is invalid, the replica does not start, and prints one line with the key and its allowed values. To validate the file without
+# starting a replica, run
 #
 #   lockservice-server check --config cell.yaml
 #
-# Names that end in Ms are durations in milliseconds, and names that end in Bytes are sizes in bytes. Numbers are decimal, with
-# or without quotes. The two numbers in brackets are the smallest and the largest value that is allowed.
-# docs/reference/configuration.md is generated from the comments below.
+# Keys that end in Ms are durations in milliseconds, and keys that end in Bytes are sizes in bytes. Numbers are decimal, with or without
+# quotes. The two numbers in brackets are the minimum and maximum allowed values. docs/reference/configuration.md is generated from the
+# comments below.
 
-# The name of the cell, which can never be changed. The names of its files and locks start with /ls/<cell>. Allowed are 1 to
-# 255 bytes without a slash, or 1 to 63 letters, digits and hyphens if a replica has a `dns` port. Required.
+# The name of the cell, which can never be changed. The paths of all its files and locks start with /ls/<cell>. The name can have 1 to 255
+# bytes and must not contain a slash. If any replica has a `dns` port, the name must consist of 1 to 63 letters, digits and hyphens.
+# Required.
 cell: local
 
-# The first members of the cell. A new cell starts to serve once all of them run. After that, members are added and removed
-# with `lockctl members`, and a replica uses this list only to find the others and to tell them its own address. Required.
-#   id      [1 to 255] The number of the replica, different for each. Required.
-#   host    The host name or IP address at which clients and other replicas reach this replica. Not 0.0.0.0, which belongs in
-#           `listen`. Host names are looked up again for each new connection. Required.
-#   listen  The address on which the replica listens, for example 0.0.0.0 for all. Default: the same as `host`.
-#   bus     The port for the other replicas. Keep it private, or use `tls`. Required.
+# The initial members of the cell. A new cell starts serving requests once all of them are running. After that, you add and remove members
+# with `lockctl members`, and a replica uses this list only to find its peers and to announce its own address. Required.
+#   id      [1 to 255] The replica's id, which must be unique within the cell. Required.
+#   host    The host name or IP address at which clients and other replicas reach this replica. Do not use 0.0.0.0 here; set `listen`
+#           instead. Host names are resolved again for each new connection. Required.
+#   listen  The address to which the replica binds its ports, for example 0.0.0.0 for all interfaces. Default: the same as `host`.
+#   bus     The peer port, on which replicas communicate with each other. Keep it private, or enable `tls`. Required.
 #   http    The port of the HTTP API. Required.
-#   dns     The port of the DNS server, for UDP and TCP. Default: none, and the replica has no DNS server.
-#   zookeeper  The port for programs written for ZooKeeper. It has TLS if `tls.http` is true. Default: none, and the replica has no such port.
-#   zookeeperPlain  A port without TLS beside a port `zookeeper` with TLS, so that programs can move to TLS one by one. It needs
-#           `zookeeper.plainPrincipal`. Default: none.
-#   priority  [0 to 100] The replica with the highest priority takes over as the leader once it has been healthy for 30 times
-#           `paxos.leaseMs`. That also undoes a `lockctl transfer` to a lower priority. Each replica reads only its own priority.
-#           Default: 0.
-#   observer  With `true`, the replica has the whole state and serves clients, but has no vote. A new cell waits for it too. It joins
-#           when it runs and the leader's file lists it. Only `lockctl members` changes the role of a member. Default: false.
+#   dns     The port of the DNS server, for both UDP and TCP. Default: none, and the replica runs no DNS server.
+#   zookeeper  The port for ZooKeeper clients. It uses TLS if `tls.http` is true. Default: none, and the replica has no ZooKeeper port.
+#   zookeeperPlain  A plaintext port in addition to a `zookeeper` port that uses TLS, so that you can migrate clients to TLS one at a
+#                time. It requires `zookeeper.plainPrincipal`. Default: none.
+#   priority  [0 to 100] The replica with the highest priority becomes the leader once it has been healthy for 30 times `paxos.leaseMs`.
+#             This also reverts a `lockctl transfer` to a replica with a lower priority. Each replica reads only its own priority.
+#             Default: 0.
+#   observer  If `true`, the replica stores the entire state and serves clients, but does not vote. A new cell also waits for its
+#             observers before it starts. An observer joins automatically when it is running and is listed in the leader's configuration
+#             file. To change the role of an existing member, use `lockctl members`. Default: false.
 replicas:
   - {id: 1, host: 127.0.0.1, bus: 7401, http: 7301, dns: 7351}
   - {id: 2, host: 127.0.0.1, bus: 7402, http: 7302, dns: 7352}
   - {id: 3, host: 127.0.0.1, bus: 7403, http: 7303, dns: 7353}
 
-# TLS with certificates for both sides of each connection between replicas, and optionally for clients. The files are in PEM
-# format, and a replica reads them again when they change. Relative paths start at the directory of this file. {id} stands for the
-# id of the replica, so that all replicas can have the same file. The default paths are those of `lockctl certs`.
-# Without this section there is no TLS, which is only safe on a private network. See docs/running/certificates.md.
-#   certificate  The certificate of the replica. With `http: true` its common name must be replica-{id}. That name has no special
-#                rights as a client. The certificate needs the replica's hosts as alternative names. An extended key usage must have
-#                both serverAuth and clientAuth. Intermediate certificates follow it in the file.
-#                Default: certs/replica-{id}.pem.
-#   key          The replica's key, without a passphrase: RSA, RSA-PSS, EC, Ed25519 or Ed448. Connections use TLS 1.2 or newer, and
-#                clients cannot renegotiate it. Default: certs/replica-{id}.key.
-#   authority    The certificate of the CA that signs for all replicas, and for clients if `http` is true. A replica accepts
-#                no other certificates. Default: certs/authority.pem.
-#   withdrawn    Revoked certificates, as `lockctl certs --revoke` writes them, or revocation lists (CRLs). A file
-#                that is named here must exist. Default: withdrawn.txt beside the CA's certificate, if it exists. The signature and
-#                dates of a CRL are not checked.
-#   http         true: the HTTP port speaks HTTPS. false: only the connections between replicas use TLS. Default: false.
-#   engine       jdk or boringssl. BoringSSL is faster, but each replica and client then needs a key of the kind RSA, P-256 or P-384.
-#                See docs/running/certificates.md. Default: jdk.
-#   ciphers      compatible or forward-secret, for all ports. With forward-secret, TLS 1.2 needs ECDHE with AES-GCM or ChaCha20. With
-#                compatible and an RSA key, a client may also choose CBC, or a cipher without forward secrecy. Default: compatible.
+# Mutual TLS for the connections between replicas, and optionally TLS for clients. The files are in PEM format, and a replica reloads them
+# when they change. Relative paths are resolved against the directory of this file. {id} is replaced by the replica's id, so that all
+# replicas can use the same configuration file. The default paths match the output of `lockctl certs`. Without this section, TLS is
+# disabled, which is safe only on a private network. See docs/running/certificates.md.
+#   certificate  The replica's certificate. With `http: true`, its common name must be replica-{id}. That name grants no special
+#                permissions if it is used as a client principal. The certificate must list the replica's hosts as subject alternative
+#                names. If it has an extended key usage, that must include both serverAuth and clientAuth. Append any intermediate
+#                certificates to the same file. Default: certs/replica-{id}.pem.
+#   key          The replica's private key, without a passphrase. It can be an RSA, RSA-PSS, EC, Ed25519 or Ed448 key. Connections use TLS
+#                1.2 or newer, and clients cannot renegotiate. Default: certs/replica-{id}.key.
+#   authority    The certificate of the CA that signs the certificates of all replicas, and also those of clients if `http` is true. A
+#                replica rejects certificates from any other CA. Default: certs/authority.pem.
+#   withdrawn    A file with revoked certificates, as written by `lockctl certs --revoke`, or with certificate revocation lists (CRLs). If
+#                you set this key, the file must exist. Default: withdrawn.txt in the directory of the CA's certificate, if that file
+#                exists. The replica does not verify the signature or the dates of a CRL.
+#   http         If true, the HTTP port serves HTTPS. If false, only the connections between replicas use TLS. Default: false.
+#   engine       The TLS implementation, either jdk or boringssl. BoringSSL is faster, but requires that every replica and client has an
+#                RSA, P-256 or P-384 key. See docs/running/certificates.md. Default: jdk.
+#   ciphers      The cipher suites for all ports, either compatible or forward-secret. With forward-secret, TLS 1.2 requires ECDHE with
+#                AES-GCM or ChaCha20. With compatible and an RSA key, a client may also choose a CBC cipher, or a cipher without forward
+#                secrecy. Default: compatible.
 #
 # tls:
 #   certificate: certs/replica-{id}.pem
@@ -69,38 +73,44 @@ replicas:
 #   engine: jdk
 #   ciphers: forward-secret
 
-# Who may use the cell. docs/running/security.md shows how to set it up. Clients can authenticate with a token, or with a certificate
-# if `tls.http` is true. If neither is set up, a replica listens at 127.0.0.1 only, whatever `listen` says.
-#   mode       open: everybody who reaches a port may do everything, even without credentials. Only for a private network, or while you
-#              give each client its credentials. Default: none, and callers without credentials are refused.
-#   operators  The principals that administer the cell: they change its members, move leadership, take backups, and release locks by force.
-#              Default: operator.
-#   tokens     A file with a line for each token: the principal and the hash of the token, as `lockctl token PRINCIPAL` prints it.
-#              Changes take effect within seconds, without a restart. A relative path starts at the directory of this file. Default: none.
-#   jwt        An issuer of JSON Web Tokens, or a list of them; see docs/running/tokens.md. A token must have `exp`, and a `kid` must
-#              be a string. Default: none.
-#   jwt.keys   The public keys of the issuer: the HTTPS address of a JWKS, or a file with a JWKS, or with keys or certificates in PEM
-#              format. Changes of a file take effect within seconds.
-#              The dates of certificates do not matter. Unless its `alg` names one algorithm, an
-#              RSA key of 2,048 bits or more allows RS256 to RS512 and PS256 to PS512. P-256, P-384 and P-521 allow ES256, ES384 and
-#              ES512, by the curve. Ed25519 and Ed448 allow EdDSA, also under the curve's name. Other keys, and keys for encryption,
-#              are ignored and logged. Default: the address that OpenID Connect discovery finds at `issuer`.
-#   jwt.issuer    The value that the claim `iss` must have. Required. Only an entry with `keys` and `tokenFile` may leave it out,
-#                 and then takes the `iss` of that token.
-#   jwt.audience  The value that the claim `aud` must have or contain. Required.
-#   jwt.leewayMs  [0 to 3600000] How much the clocks of the issuer and the replica may differ. Default: 60000.
-#   jwt.claim     The claim that names the caller: a string at the top level of the token. With `email`, the claim `email_verified` must
-#                 be true or missing. Default: sub.
-#   jwt.prefix    What comes before that name in the principal, such as 'ci:'. It has up to 32 letters, digits, dots, hyphens and
-#                 underscores, and then a colon. Each issuer needs its own, and one may have ''. The whole principal has at most 128
-#                 characters. Default: none for a single issuer without `claim`, and otherwise required.
-#   jwt.require   Further claims at the top level of the token, each with its allowed value or a list of them. A token must have all
-#                 these claims. Values must match exactly. If a claim is a list, one of its items must match. Default: none.
-#   jwt.authority  A PEM file with the CAs of the servers from which keys are fetched. Default: the CAs that Java trusts.
-#   jwt.tokenFile  A file with a bearer token for those servers. Each fetch reads both files again. If discovery names another server,
-#                 that one gets the token only if `authority` is set. Default: none.
-#   jwt.refreshMs  [3000 to 86400000] How often the keys are fetched. A key that the issuer has removed counts until then.
-#                 Default: 300000.
+# Authentication of clients. For a guide, see docs/running/security.md. Clients can authenticate with a bearer token, or with a
+# certificate if `tls.http` is true. If neither method is configured, a replica listens only on 127.0.0.1, regardless of `listen`.
+#   mode       If set to open, anyone who can connect to a port has full access, even without credentials. Use this only on a private
+#              network, or temporarily while you distribute credentials to your clients. Default: none, and clients without credentials
+#              are rejected.
+#   operators  The principals that administer the cell. They can change its membership, transfer leadership, take backups, and
+#              force-release locks. Default: operator.
+#   tokens     A file with one line per token. Each line contains the principal and the token's hash, as printed by
+#              `lockctl token PRINCIPAL`. Changes take effect within seconds, without a restart. A relative path is resolved against the
+#              directory of this file. Default: none.
+#   jwt        A trusted issuer of JSON Web Tokens, or a list of issuers. See docs/running/tokens.md. Every token must have an `exp`
+#              claim. If it has a `kid`, that must be a string. Default: none.
+#   jwt.keys   The issuer's public keys. This is either the HTTPS URL of a JWKS, or a file that contains a JWKS, PEM keys or PEM
+#              certificates. Changes to a file take effect within seconds. The validity dates of certificates are ignored. Unless the
+#              key's `alg` specifies one algorithm, an RSA key of 2,048 bits or more allows RS256 to RS512 and PS256 to PS512. P-256,
+#              P-384 and P-521 keys allow ES256, ES384 and ES512, respectively. Ed25519 and Ed448 keys allow EdDSA, which a token may also
+#              identify by the name of the curve. The replica logs and ignores all other keys, including encryption keys. Default: the URL
+#              that OpenID Connect discovery returns for `issuer`.
+#   jwt.issuer    The value that the `iss` claim must have. Required. You can omit it only in an entry that has both `keys` and
+#                `tokenFile`. The replica then uses the `iss` of the token in that file.
+#   jwt.audience  The value that the `aud` claim must equal or contain. Required.
+#   jwt.leewayMs  [0 to 3600000] The tolerated clock skew between the issuer and the replica. Default: 60000.
+#   jwt.claim     The claim that identifies the client. It must be a top-level string claim. If you use `email`, the `email_verified`
+#                claim must be true or absent. Default: sub.
+#   jwt.prefix    The prefix that is added to the claim's value to form the principal, such as 'ci:'. It consists of up to 32 letters,
+#                digits, dots, hyphens and underscores, followed by a colon. Each issuer needs a different prefix, and one issuer may have
+#                the empty prefix ''. The complete principal can have at most 128 characters. Default: none for a single issuer without
+#                `claim`, and otherwise required.
+#   jwt.require   Additional top-level claims that a token must have, each with one allowed value or a list of allowed values. A token
+#                must have all of these claims, and the values must match exactly. If a claim in the token is a list, one of its items
+#                must match. Default: none.
+#   jwt.authority  A PEM file with the CA certificates of the servers from which the replica fetches keys. Default: the CAs that Java
+#                trusts.
+#   jwt.tokenFile  A file with a bearer token that the replica sends to those servers. The replica rereads this file and the `authority`
+#                file for every fetch. If discovery points to a different server, the replica sends the token to that server only if
+#                `authority` is set. Default: none.
+#   jwt.refreshMs  [3000 to 86400000] How often the replica fetches the keys. A key that the issuer has removed remains valid until the
+#                next fetch. Default: 300000.
 #
 # security:
 #   mode: open
@@ -113,316 +123,339 @@ replicas:
 
 # The threads of a replica.
 vertx:
-  # [1 to 64] Has no effect: consensus, HTTP and DNS share one event loop. A value above 1 gets a warning in the log.
+  # [1 to 64] This key has no effect, because consensus, HTTP and DNS share a single event loop. A value above 1 logs a warning.
   eventLoops: 1
 
-# The port of the HTTP API.
+# Settings of the HTTP API.
 http:
-  # [1 to 1000000] Largest number of open connections. A reserve of further ones serves only health checks, operators, DELETE
-  # requests and keep-alives. With HTTPS, as many again may be in their TLS handshake. Except for an operator, a connection from the
-  # reserve serves one request, and a keep-alive on it does not wait.
-  # A small heap or a low limit on open files lowers this number: see docs/reference/limits.md.
+  # [1 to 1000000] Maximum number of open connections. An additional reserve of connections serves only health checks, operators, DELETE
+  # requests and keep-alives. Unless it belongs to an operator, a connection from the reserve serves a single request, and a keep-alive on
+  # it returns immediately. With HTTPS, up to the same number of additional connections may be in their TLS handshake. A small heap or a
+  # low open file limit reduces the effective maximum. See docs/reference/limits.md.
   maxConnections: 10000
-  # [1024 to 8388608] Largest body of a request.
+  # [1024 to 8388608] Maximum size of a request body.
   maxBodyBytes: 1048576
-  # Web pages of these origins may read answers and event streams, but not write. An origin is scheme, host and port, such as
-  # https://dashboard.example:8443. Write '*' with the quotes for all origins. Default: none.
+  # Web pages from these origins may read responses and event streams (CORS), but may not write. An origin consists of a scheme, a host
+  # and a port, such as https://dashboard.example:8443. To allow all origins, write '*' including the quotes. Default: none.
   allowedOrigins: []
-  # Anonymous callers may use these host names, besides localhost, IP addresses and the hosts of the replicas. Add the name of
-  # your proxy, or write '*' with the quotes for all. Default: none on loopback; all with `mode: open`. The name host.docker.internal
-  # and its equivalents in Podman, minikube and Testcontainers need no entry. Health checks may use any name.
+  # The host names that anonymous clients may use in requests, in addition to localhost, IP addresses and the hosts of the replicas. Add
+  # the name of your proxy, or write '*' including the quotes to allow all names. Default: none on loopback; all with `mode: open`. You do
+  # not need to list host.docker.internal or its equivalents in Podman, minikube and Testcontainers. Health checks may use any host name.
   allowedHosts: []
 
-# The DNS server of each replica that has a `dns` port. See docs/using/dns.md.
+# Settings of the DNS server, which runs on every replica that has a `dns` port. See docs/using/dns.md.
 dns:
-  # Zones besides `<cell>.ls`, such as [consul, sd.example.com], of at most 100 characters each. They have all services, under Consul's
-  # forms of names. Default: none.
+  # Zones to serve in addition to `<cell>.ls`, such as [consul, sd.example.com]. Each zone name can have at most 100 characters. These
+  # zones contain all services, using Consul's naming scheme. Default: none.
   zones: []
-  # The host names or IP addresses for the NS records of those zones. Resolvers expect them to answer at port 53. A host name must be
-  # outside the zones. Default: the hosts of the replicas in this file that have a `dns` port.
+  # The host names or IP addresses to publish in the NS records of the additional zones. Resolvers expect these servers to listen on port
+  # 53. A host name must not be inside one of the zones. Default: the hosts of the replicas in this file that have a `dns` port.
   nameServers: []
-  # If an instance has a host name in one of these domains, such as [corp.example.com], the replica asks its own resolver and adds the
-  # addresses to its answer. dnsmasq and CoreDNS need those addresses. A client with permission to register an instance can then look
-  # up any host in these domains. Default: none.
+  # If a service instance has a host name in one of these domains, such as [corp.example.com], the replica resolves the name with its own
+  # resolver and includes the addresses in its response. dnsmasq and CoreDNS need those addresses. Note that any client that may register
+  # an instance can then look up any host in these domains. Default: none.
   allowedDomains: []
-  # [0 to 86400000] How long resolvers may cache an answer, also the answer that a name does not exist. Rounded down to whole
-  # seconds.
+  # [0 to 86400000] The TTL of DNS responses, including negative responses. It is rounded down to whole seconds.
   ttlMs: 5000
-  # [512 to 65000] Largest reply by UDP, if the query offers that much. Give 1232 if your network drops fragmented datagrams.
+  # [512 to 65000] Maximum size of a UDP response, if the query advertises support for that size. Use 1232 if your network drops
+  # fragmented datagrams.
   maxUdpBytes: 8192
-  # [1000 to 86400000] If the replica's view of the services may be older than this, it refuses to answer, but see staleTtlMs.
+  # [1000 to 86400000] If the replica's view of the services may be older than this, the replica refuses queries, unless staleTtlMs is set.
   maxStaleMs: 30000
-  # [0 to 30000] Above 0, a replica goes on answering after maxStaleMs, also after a restart, and resolvers may cache those answers
-  # for this long. Rounded up to whole seconds. The replica then refuses names that it does not know. 0: it refuses all names.
-  # Give a new cell 1000. See "Names in an outage" in docs/using/dns.md. Default: 0.
+  # [0 to 30000] If this is above 0, a replica keeps answering queries after maxStaleMs, even after a restart, and uses this value as the
+  # TTL of its stale answers. The value is rounded up to whole seconds. The replica then refuses only queries for names that it does not
+  # know. If this is 0, it refuses all queries. Use 1000 for a new cell. See "Names in an outage" in docs/using/dns.md. Default: 0.
   staleTtlMs: 1000
 
-# The ports for programs written for ZooKeeper. docs/using/zookeeper-security.md shows how to secure them.
+# Settings of the ports for ZooKeeper clients. To secure these ports, see docs/using/zookeeper-security.md.
 zookeeper:
-  # The principal of everybody who connects without TLS. It cannot be an operator. Default: none, and such clients are
-  # anonymous. A cell with tokens or certificates refuses anonymous callers, unless it has `security.mode: open`.
+  # The principal of all clients that connect without TLS. It cannot be an operator. Default: none, and such clients are anonymous. A cell
+  # that uses tokens or certificates rejects anonymous clients, unless `security.mode: open` is set.
   # plainPrincipal: legacy
   #
-  # A JAAS file whose section `Server` has SASL passwords or names a Kerberos keytab, as for ZooKeeper. Changes take
-  # effect within seconds. A relative path starts at the directory of this file, and {id} stands for the id of the
-  # replica. Default: none, and SASL logins fail. Only the options user_NAME, keyTab and principal count. An unusable
-  # file stops the start, but a running replica keeps the former content, and connections keep their logins. A relative
-  # keyTab starts at the directory of the JAAS file. A replica never asks the KDC. It takes the default realm from
-  # /etc/krb5.conf or -Djava.security.krb5.conf, or else from its principal. `check --replica ID` tests the file.
+  # A JAAS file whose `Server` section contains SASL passwords or references a Kerberos keytab, as in ZooKeeper. Changes take effect
+  # within seconds. A relative path is resolved against the directory of this file, and {id} is replaced by the replica's id.
+  # Default: none, and SASL logins fail. Only the options user_NAME, keyTab and `principal` are used. An invalid file prevents startup. If
+  # the file becomes invalid later, a running replica keeps using the previous contents, and connections keep their logins. A relative
+  # keyTab path is resolved against the directory of the JAAS file. A replica never contacts the KDC. It reads the default realm from
+  # /etc/krb5.conf or -Djava.security.krb5.conf, or otherwise derives it from its own Kerberos principal. To validate the file, run
+  # `check --replica ID`.
   # jaasFile: zookeeper.jaas
   #
-  # false: TLS clients without a certificate get plainPrincipal too. A certificate that a client sends still counts.
+  # If false, TLS clients that have no certificate also get plainPrincipal. If a client does send a certificate, that certificate is still
+  # used.
   requireCertificate: true
-  # true: a client must log in by SASL before any other request. Otherwise it gets SessionClosedRequireSaslAuth and is disconnected,
-  # on both ports. It can still use the four-letter words, and open sessions that count for its principal's quotas.
+  # If true, a client must log in with SASL before it sends any other request. Otherwise, it receives SessionClosedRequireSaslAuth and is
+  # disconnected. This applies to both ZooKeeper ports. Without a login, a client can still use the four-letter commands, and can open
+  # sessions, which count towards its principal's quotas.
   requireSasl: false
-  # The logins to which no ACL of a znode applies, such as [sasl:admin, 'digest:super:HASH', 'x509:CN=admin,O=Example']. The ACLs
-  # of the cell still apply to them.
+  # The logins that bypass all znode ACLs, such as [sasl:admin, 'digest:super:HASH', 'x509:CN=admin,O=Example']. The cell's own ACLs still
+  # apply to them.
   superusers: []
-  # With both keys, the Kerberos principal hbase/host1@EXAMPLE.COM of the default realm is sasl:hbase in the ACLs of znodes. A principal
-  # of another realm keeps its full name. ZooKeeper has the same keys.
+  # If both keys in this section are true, the Kerberos principal hbase/host1@EXAMPLE.COM in the default realm appears as sasl:hbase in
+  # znode ACLs. A principal from another realm keeps its full name. ZooKeeper has the same two settings.
   kerberos:
-    # true: the login leaves out the host, which is /host1 in hbase/host1@EXAMPLE.COM.
+    # If true, the login name omits the host, which is /host1 in hbase/host1@EXAMPLE.COM.
     removeHostFromPrincipal: false
-    # true: the login leaves out the realm, which is @EXAMPLE.COM in hbase/host1@EXAMPLE.COM.
+    # If true, the login name omits the realm, which is @EXAMPLE.COM in hbase/host1@EXAMPLE.COM.
     removeRealmFromPrincipal: false
-  # [1000 to 72000000, at most maxSessionTimeoutMs] A client that asks for a shorter session timeout gets this one. An existing
-  # session keeps its timeout, even when it reconnects. Default: 4000 as in ZooKeeper, or maxSessionTimeoutMs if that is less.
+  # [1000 to 72000000, at most maxSessionTimeoutMs] Minimum session timeout. A client that requests a shorter timeout gets this value. An
+  # existing session keeps its timeout, even when it reconnects. Default: 4000 as in ZooKeeper, or maxSessionTimeoutMs if that is less.
   minSessionTimeoutMs: 4000
-  # [1000 to 72000000] A client that asks for a longer session timeout gets this one. With its usual tickTime, ZooKeeper has 40000.
-  # An existing session keeps its timeout.
+  # [1000 to 72000000] Maximum session timeout. A client that requests a longer timeout gets this value. With its usual tickTime,
+  # ZooKeeper's maximum is 40000. An existing session keeps its timeout.
   maxSessionTimeoutMs: 600000
 
-# The health checks that the cell runs for instances of services. See docs/using/health.md.
+# Settings of the health checks that the cell runs against service instances. See docs/using/health.md.
 checks:
-  # The networks to which the cell may send the health checks of instances, such as [10.1.0.0/16, '2001:db8::/32']. Anyone who may
-  # register an instance can make the replicas connect there, so leave out networks with other targets, such as 169.254.0.0/16.
-  # Without a network, the cell refuses instances with a check. The cell that runs without this file allows 127.0.0.0/8 and ::1.
+  # The networks to which the cell may send health checks, such as [10.1.0.0/16, '2001:db8::/32']. Anyone who may register an instance can
+  # make the replicas connect to these networks, so exclude networks that contain other sensitive endpoints, such as 169.254.0.0/16. If
+  # the list is empty, the cell rejects instances that have a health check. A cell that runs without a configuration file allows
+  # 127.0.0.0/8 and ::1.
   allowedNetworks: []
 
-# The files that clients keep in the cell.
+# Settings of the files that clients store in the cell.
 files:
-  # [1 to 8388608, at most http.maxBodyBytes] Largest content of a file in the cell. A znode can always have 1 MiB.
+  # [1 to 8388608, at most http.maxBodyBytes] Maximum size of a file's content. A znode can always hold 1 MiB.
   maxContentBytes: 262144
-  # [100 to 86400000] A file with the lifetime `until-empty` is deleted one to two such periods after its last child. ZooKeeper's
-  # containers are such files. With strict ACLs, one stays if its ACLs in the cell are not the inherited ones.
+  # [100 to 86400000] A file with the lifetime `until-empty` is deleted between one and two of these periods after its last child was
+  # deleted. ZooKeeper's container nodes are such files. With strict ACLs, the file is not deleted if its ACLs in the cell differ from the
+  # inherited ACLs.
   emptyKeepMs: 30000
 
-# How the replicas elect a leader and agree on the log. For replicas that are far apart, see docs/running/sites.md.
+# Settings of leader election and log replication. If your replicas are far apart, see docs/running/sites.md.
 paxos:
-  # [100 to 60000] The longest lease of the leader. If the leader fails, another replica takes over only after the lease has ended.
-  # While the leader is heard regularly, its lease is usually less than half as long, so that an outage is short. After gaps
-  # between its messages it is longer, so that the leader can stay if the network is slow or its machine is busy for a moment.
+  # [100 to 60000] Maximum duration of the leader's lease. If the leader fails, another replica can take over only after the lease has
+  # expired. While the leader's heartbeats arrive regularly, the actual lease is usually less than half of this value, which keeps
+  # failovers short. After gaps between heartbeats, the lease grows, so that the leader survives a slow network or a briefly overloaded
+  # machine.
   leaseMs: 1000
-  # [10 to 20000, at most a third of leaseMs] Interval between two heartbeats of the leader, which renew the lease.
-  # Default: 150, or a third of leaseMs if that is less.
+  # [10 to 20000, at most a third of leaseMs] Interval between the leader's heartbeats, which renew its lease. Default: 150, or a third of
+  # leaseMs if that is less.
   heartbeatMs: 150
-  # [0 to 20000] Followers learn from the leader's next message that a write is decided, and only then show it to reads and
-  # watches. If the leader has nothing else to send, it sends a heartbeat for this, but not within this time after it last told
-  # them of a decision. It then looks again after clock.tickMs. If this is heartbeatMs or more, there are no extra heartbeats.
-  # The writes of ZooKeeper clients, and other transactions with a turn, are always announced at once.
+  # [0 to 20000] Minimum interval between commit announcements. Followers learn that a write is committed from the leader's next message,
+  # and only then make it visible to reads and watches. If the leader has nothing else to send, it sends an extra heartbeat to announce
+  # the commit. If its last announcement was within this interval, it waits and checks again after clock.tickMs. A value of heartbeatMs or
+  # more disables the extra heartbeats. Writes from ZooKeeper clients, and other transactions with a `turn` guard, are always announced
+  # immediately.
   announceMs: 2
-  # [1 to 60000] Before a replica tries to become the leader, it waits for a random time up to this long. So two replicas rarely try
-  # at once.
+  # [1 to 60000] Maximum random delay before a replica starts an election. The delay makes it unlikely that two replicas start an election
+  # at the same time.
   electionJitterMs: 150
-  # [10 to 60000] A message that was not answered is sent again after this time. Use more than the round trip between replicas.
+  # [10 to 60000] Time after which a replica resends a message that has received no response. Use a value above the round-trip time
+  # between replicas.
   retransmitMs: 200
-  # [1 to 64] How many slots of the log the leader decides at the same time. A slot holds a batch of commands. While one is
-  # open, further commands gather for up to clock.tickMs, or until they fill a batch. Use more slots if round trips are long.
+  # [1 to 64] Maximum number of log slots that the leader replicates concurrently. A slot holds a batch of commands. While a slot is in
+  # flight, the leader collects new commands for up to clock.tickMs, or until they fill a batch. Use more slots if round-trip times are
+  # long.
   pipelineSlots: 8
-  # [0 to 100] While several clients write, the leader waits up to this long after a slot, so that the next one has more commands.
-  # That saves CPU time and syncs. The wait is shorter if slots are decided quickly, and ends at the next clock.tickMs. At low
-  # load nothing waits. With 0, writes can be a little faster if cores and disks have time to spare.
+  # [0 to 100] While several clients are writing, the leader waits up to this long after each slot, so that it can batch more commands
+  # into the next slot. This saves CPU time and disk syncs. The wait is shorter if slots are committed quickly, and never extends past the
+  # next clock.tickMs. At low load, the leader does not wait. With 0, writes can be slightly faster if the cores and disks have spare
+  # capacity.
   gatherMs: 3
-  # [1024 to 4194304] Largest size of the commands in one slot. A single command may be larger.
+  # [1024 to 4194304] Maximum total size of the commands in one slot. A single command may exceed this size.
   batchBytes: 262144
-  # [1024 to 4194304] Largest size of the log entries, or of the part of a checkpoint, in one message to a replica that lacks
-  # them. A single log entry may be larger. Up to eight messages with log entries are in flight at a time, if they fit into
-  # half of bus.windowBytes.
+  # [1024 to 4194304] Maximum size of the log entries, or of the checkpoint chunk, in one message to a replica that is catching up. A
+  # single log entry may exceed this size. Up to eight messages with log entries are in flight at a time, provided that they fit into half
+  # of bus.windowBytes.
   chunkBytes: 262144
-  # [1048576 to 1073741824] Memory limit for recent log entries that a follower lacks. Older entries are read from the journal.
+  # [1048576 to 1073741824] Memory limit for caching recent log entries that a follower has not received yet. Older entries are read from
+  # the journal.
   windowBytes: 33554432
-  # [8388608 to 1073741824] Largest size of the commands that wait for a slot. Further commands are refused as overloaded.
+  # [8388608 to 1073741824] Maximum total size of the commands that are queued for a slot. Additional commands are rejected with the error
+  # `overloaded`.
   queuedBytes: 33554432
 
-# The clock and the timers of a replica.
+# Settings of a replica's clock and timers.
 clock:
-  # [0 to 20] How much the speeds of two machines' clocks may differ, in percent. The leader's lease is shortened by as much. 16
-  # is enough for any two clocks that chrony corrects with its default maxslewrate.
+  # [0 to 20] Maximum difference between the clock rates of any two machines, in percent. The leader's lease is shortened by this
+  # percentage. 16 is sufficient for any two clocks that chrony adjusts with its default maxslewrate.
   driftPercent: 16
-  # [1 to 100, at most paxos.heartbeatMs] How often a busy replica checks what is due, such as timeouts. They may be this
-  # late. A replica that has nothing to do wakes up only when something is due.
+  # [1 to 100, at most paxos.heartbeatMs] How often a busy replica checks its timers, such as timeouts. A timer can fire up to this much
+  # late. An idle replica wakes up only when a timer is due.
   tickMs: 10
 
-# How the cell recognises a write that a client sends again.
+# Settings for the deduplication of retried writes.
 idempotency:
-  # [600000 to 86400000] The cell remembers the result of a request with an Idempotency-Key for at least this time.
+  # [600000 to 86400000] Minimum time for which the cell retains the result of a request that has an Idempotency-Key.
   keepMs: 600000
 
 # The journal is a replica's write-ahead log (WAL).
 journal:
-  # [16777216 to 1073741824] Size of each file of the journal. A file takes this much disk space from the start.
+  # [16777216 to 1073741824] Size of each journal segment file. The disk space of a segment is allocated in full when the segment is
+  # created.
   segmentBytes: 67108864
 
-# A checkpoint is a file with the whole state of the cell. A replica writes one in the background after logBytes of commands,
-# or after logPercent of the size of the last checkpoint if that is more. It writes one sooner after `slots` slots, and of a
-# small state after 50,000 commands. It keeps two such checkpoints, and the journal since the older one. Between them it
-# writes early ones, also when it is idle or stops. After a restart it repeats only the commands after the newest.
-# Small values make restarts faster and save disk space. With large values it writes less.
+# A checkpoint is a snapshot file that contains the entire state of the cell. A replica writes a checkpoint in the background after it has
+# logged logBytes of commands, or logPercent of the size of the last checkpoint if that is larger. It writes a checkpoint sooner after the
+# number of log slots given in `slots`, or after 50,000 commands if the state is small. It keeps two of these regular checkpoints, and the
+# journal since the older one. It also writes intermediate checkpoints between the regular ones, for example when it is idle or shutting
+# down. After a restart, it replays only the commands that follow the newest checkpoint. Small values make restarts faster and save disk
+# space. Large values reduce the amount of data that the replica writes.
 checkpoint:
-  # [1048576 to 1099511627776] Size of the commands after which a replica writes a checkpoint, unless logPercent gives a larger size.
+  # [1048576 to 1099511627776] Total size of the commands after which a replica writes a checkpoint, unless logPercent results in a larger
+  # size.
   logBytes: 67108864
-  # [0 to 10000] The next checkpoint also waits until the commands have this percentage of the size of the last one.
-  # With 0, a large state is written so often that this takes much of the CPU time, but the journal stays small.
+  # [0 to 10000] The replica also postpones the next checkpoint until the size of the logged commands reaches this percentage of the last
+  # checkpoint's size. With 0, the journal stays small, but a large state is written so often that checkpoints use much of the CPU time.
   # Default: 200, but 0 if the file sets logBytes.
   logPercent: 200
-  # [100 to 1000000000000] Number of log slots after which a replica writes a checkpoint, however small their commands are.
+  # [100 to 1000000000000] Number of log slots after which a replica writes a checkpoint, regardless of the size of their commands.
   slots: 1000000
-  # [0 to 1000000000] A replica that lags fetches a fresh checkpoint from a follower if it lacks this many commands, and one more
-  # for each KiB of the state. With 0 it fetches one only if the log of the others is gone, and writes none for them.
+  # [0 to 1000000000] A lagging replica fetches a fresh checkpoint from a follower if it is behind by this many commands, plus one command
+  # per KiB of state. With 0, a replica fetches a checkpoint only if its peers no longer have the log entries that it needs, and does not
+  # write fresh checkpoints for its peers.
   catchUpCommands: 10000
-  # [0 to 2592000000] Checkpoints and journal files that the replica no longer needs stay this long in the directory `past`, so that
-  # you can get an earlier state back. They go sooner if the disk needs the room. With 0 they go at once.
+  # [0 to 2592000000] How long a replica retains obsolete checkpoints and journal files in the `past` directory, for point-in-time
+  # recovery. The replica deletes them sooner if it needs the disk space. With 0, it deletes them immediately.
   pastMs: 3600000
 
-# How the replicas check that they have the same state.
+# Settings for detecting divergence between the states of the replicas.
 digest:
-  # [100 to 1000000000] The replicas compare their states each time the log has grown by this many slots. A replica whose
-  # state has diverged from the majority's stops. A small value detects a divergence sooner, but each comparison
-  # takes a slot. A diverged replica keeps its own state, and sends it to no other, if it gets none within 20 times paxos.leaseMs
-  # after its next start.
+  # [100 to 1000000000] The replicas compare hashes of their states each time the log has grown by this many slots. A replica whose state
+  # has diverged from the majority's exits. A small value detects divergence sooner, but each comparison uses a slot. If a diverged
+  # replica receives no state from a peer within 20 times paxos.leaseMs after its next startup, it keeps its own state, and never sends
+  # that state to another replica.
   everySlots: 10000
 
-# The graceful shutdown of a replica.
+# Settings of a replica's graceful shutdown.
 shutdown:
-  # [0 to 600000] After SIGTERM, a replica takes at most this long to move its clients to the other replicas. It exits at most 2.5 s
-  # later. The default fits the 10 s of `docker stop`. If you raise it, also raise the time after which your service manager kills the
-  # process. With 0, the replica closes all connections at once.
+  # [0 to 600000] Maximum time that a replica spends on moving its clients to other replicas after SIGTERM. The replica exits at most
+  # 2.5 s after this limit. The default fits within the 10 s that `docker stop` allows. If you increase it, also increase the time after
+  # which your service manager kills the process. With 0, the replica closes all connections immediately.
   drainMs: 7000
 
-# What a replica does when its disk fills up.
+# Settings that control how a replica behaves when its disk fills up.
 disk:
-  # [16777216 to 1099511627776] A disk counts as nearly full if its free space is less than this plus the size of the newest
-  # checkpoint. Unless a majority of the voters has enough space, the cell refuses requests that make its state larger: see
-  # "Disk full" in docs/running/troubleshooting.md. Twice journal.segmentBytes is a good value. A disk also counts as nearly full if
-  # the reserve cannot be written.
+  # [16777216 to 1099511627776] A disk counts as nearly full if its free space is less than this value plus the size of the newest
+  # checkpoint, or if the reserve file cannot be written. Unless a majority of the voters has enough space, the cell rejects requests that
+  # would increase the size of its state. See "Disk full" in docs/running/troubleshooting.md. A good value is twice journal.segmentBytes.
   lowBytes: 134217728
-  # [16777216 to 1073741824] Size of a file that keeps disk space for the journal. A replica whose disk is full uses it, so that
-  # clients can still release locks, delete nodes and close sessions.
+  # [16777216 to 1073741824] Size of a file that reserves disk space for the journal. A replica uses this space when its disk is full, so
+  # that clients can still release locks, delete nodes and close sessions.
   reserveBytes: 16777216
 
-# Scheduled backups. The leader copies its newest checkpoint to `<directory>/<cell>-<revision>-<UTC time>.checkpoint` and verifies
-# the copy.
+# Settings of scheduled backups. The leader copies its newest checkpoint to `<directory>/<cell>-<revision>-<UTC time>.checkpoint` and
+# verifies the copy.
 backup:
-  # The directory for backups. It must exist on every replica: either on a disk that all of them share, or on each machine's
-  # own disk. A relative path starts at the directory of this file. Default: none, and there are no scheduled backups. The cell
-  # never creates the directory, so that you notice a disk that is not mounted. A backup leaves at least 64 MiB free. After a
-  # failure, the leader logs a warning and retries at growing intervals.
+  # The directory for backups. It must exist on every replica, either on shared storage or on each machine's local disk. A relative path
+  # is resolved against the directory of this file. Default: none, and there are no scheduled backups. The cell never creates the
+  # directory, so that you notice if a disk is not mounted. A backup always leaves at least 64 MiB of free space. If a backup fails, the
+  # leader logs a warning and retries at increasing intervals.
   #
   # directory: /backups
   #
-  # [60000 to 2592000000] Time between two backups. It counts from the newest backup in the directory, so a restart does not
-  # cause an extra one.
+  # [60000 to 2592000000] Interval between backups. It is measured from the newest backup in the directory, so a restart does not trigger
+  # an extra backup.
   everyMs: 21600000
-  # [1 to 10000] How many backups of this cell to keep. Older ones are deleted after a new one is complete. Backups with another
-  # cell id, such as those from before a restore, are neither counted nor deleted.
+  # [1 to 10000] Number of this cell's backups to retain. Older backups are deleted after a new backup is complete. Backups with a
+  # different cell id, such as those from before a restore, are neither counted nor deleted.
   keep: 14
 
-# Limits on the requests that a replica has in progress.
+# Limits on the requests that are in progress on a replica.
 calls:
-  # [1 to 1000000] Largest number of client requests that a replica handles at the same time, including those that wait for a
-  # lock. Further requests are refused as overloaded. Keep-alives of sessions are counted separately, with the same limit.
-  # Further keep-alives are answered without a wait. A session can have four waiting keep-alives. A fifth makes the leader answer
-  # the oldest.
+  # [1 to 1000000] Maximum number of client requests that a replica handles concurrently, including requests that are waiting for a lock.
+  # Additional requests are rejected with the error `overloaded`. Session keep-alives are counted separately, with the same limit.
+  # Additional keep-alives return immediately instead of waiting for events. A session can have four waiting keep-alives. When a fifth
+  # arrives, the leader responds to the oldest.
   maxOpen: 10000
-  # [128 to 20000] Largest number of parts in a multi of a ZooKeeper client. A replica does nothing else while it applies one, and
-  # 10,000 creations can take a second. So raise paxos.leaseMs together with this. A multi can also have at most 1 MiB of ACLs of
-  # updated znodes, and 1 MiB of the client's logins, which count once for each part.
+  # [128 to 20000] Maximum number of operations in a ZooKeeper multi request. A replica does nothing else while it applies a multi, and
+  # 10,000 creations can take a second. If you increase this value, also increase paxos.leaseMs. In addition, a multi can contain at most
+  # 1 MiB of ACLs of updated znodes, and at most 1 MiB of the client's logins, which are counted once per operation.
   maxParts: 2000
-  # [65536 to 1073741824] Size of the large writes that a replica keeps in flight at a time. A write is large if it has more
-  # than 1/256 of this. A larger window moves more data over long round trips, but small writes wait longer behind it. Once the
-  # window is full, further large writes wait at the replica, and get 503 if they are still queued at their timeout. Reads and
-  # keep-alives bypass the queue. So do lock requests and small writes, unless a write of their channel is queued.
+  # [65536 to 1073741824] Maximum total size of the large writes that a replica has in flight at a time. A write is large if it exceeds
+  # 1/256 of this value. A larger window increases throughput over links with long round trips, but small writes wait longer behind it.
+  # Once the window is full, additional large writes are queued on the replica, and fail with 503 if they are still queued when they time
+  # out. Reads and keep-alives bypass the queue. Lock requests and small writes also bypass it, unless a write from the same channel is
+  # already queued.
   windowBytes: 262144
-  # [100 to 1000000000] Pairs of keep-alives that the leader can always answer in a second, so 2000 stands for 4,000 keep-alives. It
-  # counts four per lease for each session, as the Java client sends them, and at least one every 20 s.
+  # [100 to 1000000000] The keep-alive rate that the leader is assumed to be able to sustain, in pairs of keep-alives per second. The
+  # value 2000 therefore means 4,000 keep-alives per second. For each session, the leader counts four keep-alives per lease period, as the
+  # Java client sends them, and at least one every 20 s.
   #
-  # Beyond this rate, new sessions may add a quarter of this load each second, while the leader is late for less than a quarter of its
-  # time. A reserve of another eighth admits operators, and authenticated principals with less than an eighth of all sessions. A
-  # replica also refuses a new session on a channel if the request has waited half a second in the queue that it shares with
-  # keep-alives.
+  # Above this rate, new sessions may add up to a quarter of this load per second, as long as the leader is running behind less than a
+  # quarter of the time. An additional reserve of one eighth admits operators, and authenticated principals that have less than an eighth
+  # of all sessions. A replica also rejects a new session on a channel if the request has waited for half a second in the queue that it
+  # shares with keep-alives.
   sureKeepAlives: 2000
 
-# The connections between replicas.
+# Settings of the peer connections between replicas.
 bus:
-  # [1048576 to 1073741824, at least paxos.pipelineSlots times paxos.batchBytes] Largest size of the messages that wait for the
-  # connection to one other replica. Further calls and answers wait in twice as much memory, where the readers of one file share its
-  # bytes. Everything beyond that is dropped, and sent again later.
+  # [1048576 to 1073741824, at least paxos.pipelineSlots times paxos.batchBytes] Maximum total size of the messages that are queued for
+  # the connection to one peer. Additional forwarded requests and responses wait in a second queue of twice this size, in which responses
+  # for the same file share its bytes. Any messages beyond that are dropped and resent later.
   windowBytes: 4194304
-  # [0 to 67108864] Size of the socket's buffer on the connection to another replica. Heartbeats cannot pass what is in it, so give 16384
-  # if a link has less than 4 Mbit/s. A connection then carries at most twice this size in a round trip. With 0, Linux fits the buffer to
-  # the link, and other systems use 256 KiB.
+  # [0 to 67108864] Size of the socket send buffer on the connection to a peer. Heartbeats cannot overtake data that is already in this
+  # buffer, so use 16384 if a link is slower than 4 Mbit/s. A connection then carries at most twice this size per round trip. With 0,
+  # Linux sizes the buffer automatically, and other systems use 256 KiB.
   sendBufferBytes: 0
 
-# Quotas protect the cell from a program that uses too much. The defaults are far above what programs need; the heap and the
-# disks have limits of their own. A refusal has the status 429 and names the key. Deleting and releasing always works.
-# One principal gets at most eight ninths of a limit that all share, such as `nodes`, `watches`, calls.maxOpen or
-# http.maxConnections, and operators have an eighth more. See docs/reference/limits.md.
+# Quotas protect the cell from an application that uses too many resources. The defaults are far above what applications normally need,
+# and the heap and the disks impose separate limits. A request that exceeds a quota fails with status 429, and the error names the quota's
+# key. Deleting nodes and releasing locks always works. A single principal can use at most eight ninths of a shared limit, such as
+# `nodes`, `watches`, calls.maxOpen or http.maxConnections. Operators have an additional reserve of one eighth. See
+# docs/reference/limits.md.
 #
-# Writes in flight count, but two races can exceed a quota. Requests that reach a free lock together can exceed `lockWaiters`. A
-# transaction and a concurrent write can both reuse the bytes that were freed in one file. Earlier versions of files are dropped
-# in rounds, with a pause of one second between them, and one more for every 10,000 versions.
+# Writes in flight count towards the quotas, but a quota can still be exceeded in two race conditions. Requests that reach a free lock at
+# the same time can exceed `lockWaiters`. Also, a transaction and a concurrent write can both reuse the bytes that were freed in the same
+# file. Earlier versions of files are discarded in rounds. The pause between rounds is one second, plus one second for every 10,000
+# versions.
 quotas:
-  # [1 to 2147483647] Number of files and directories in the cell.
+  # [1 to 2147483647] Maximum number of files and directories in the cell.
   nodes: 10000000
-  # [1 to 1099511627776] Length of the contents of all files.
+  # [1 to 1099511627776] Maximum total size of the contents of all files.
   contentBytes: 68719476736
-  # [1 to 2147483647] Number of files and directories in each directory of the root, such as /ls/local/app with everything below it.
-  # With an ACL for each, every team can have a directory and a share of its own. In the directory `services`, it applies to each service.
+  # [1 to 2147483647] Maximum number of files and directories in each top-level directory, such as /ls/local/app, including everything
+  # below it. If you protect each top-level directory with an ACL, every team can have its own directory and its own share. In the
+  # `services` directory, the quota applies to each service separately.
   directoryNodes: 10000000
-  # [1 to 1099511627776] Length of the contents of all files in each directory to which directoryNodes applies.
+  # [1 to 1099511627776] Maximum total size of the file contents in each directory to which directoryNodes applies.
   directoryContentBytes: 68719476736
-  # [1 to 2147483647] Number of files and directories that one principal has created. What anonymous callers have created does not
-  # count. It does not apply to operators or anonymous callers.
+  # [1 to 2147483647] Maximum number of files and directories that one principal has created. Nodes created by anonymous clients are not
+  # counted. The quota does not apply to operators or anonymous clients.
   principalNodes: 10000000
-  # [1 to 1099511627776] Length of the contents of the files that one principal has created, no matter who writes to them. It has the
-  # same exceptions as principalNodes.
+  # [1 to 1099511627776] Maximum total size of the contents of the files that one principal has created, regardless of who writes to them.
+  # The same exemptions apply as for principalNodes.
   principalContentBytes: 68719476736
-  # [1 to 2147483647] Number of sessions of one principal. All anonymous callers together are one principal.
+  # [1 to 2147483647] Maximum number of sessions per principal. All anonymous clients together count as one principal.
   principalSessions: 1000000
-  # [1 to 2147483647] Requests that one principal may make to one replica in a second. Anonymous callers share one rate.
-  # Keep-alives, releases, deletions and the requests of operators do not count. Each operation of a transaction's longer branch
-  # counts, and a malformed transaction counts as one request. If a transaction exceeds the rate, the cell runs it and refuses the
-  # next requests instead. That can last longer than Retry-After.
+  # [1 to 2147483647] Maximum number of requests per second that one principal may send to one replica. All anonymous clients share one
+  # rate limit. Keep-alives, lock releases, deletions and requests from operators are not counted. A transaction counts as one request per
+  # operation in its longer branch, and a malformed transaction counts as one request. If a transaction exceeds the rate, the cell
+  # executes it and rejects subsequent requests instead. These rejections can continue for longer than Retry-After indicates.
   principalRequests: 100000
-  # [1 to 2147483647] Number of locks that one session holds or waits for.
+  # [1 to 2147483647] Maximum number of locks that one session holds or waits for.
   sessionLocks: 100000
-  # [1 to 2147483647] Number of handles that one session has open.
+  # [1 to 2147483647] Maximum number of open handles per session.
   sessionHandles: 100000
-  # [1 to 2147483647] Number of sessions that wait for one lock.
+  # [1 to 2147483647] Maximum number of sessions that wait for one lock.
   lockWaiters: 100000
-  # [1 to 1000000] Event streams and long polls that are open at one replica.
+  # [1 to 1000000] Maximum number of open event streams and long polls per replica.
   watches: 10000
 
-# Each replica writes one line of JSON for each change of members, leadership, ACLs or other callers' resources, for each
-# backup that a client downloads, and for refused callers: to `<data directory>/audit/audit.0.log`. Refusals, and floods of changes by
-# callers other than operators, have a series of files each beside it. The limits apply to each of the three series.
+# Each replica writes one line of JSON to `<data directory>/audit/audit.0.log` for every change to the membership, the leadership, ACLs or
+# other principals' resources, and for every backup download. Rejected requests go to a separate series of files in the same directory. A
+# third series receives the overflow if principals other than operators make a very large number of changes. The limits below apply to
+# each of the three series.
 #
-# Callers other than operators may fill the first half of a file of changes, and each of them a sixteenth.
-# Up to ten refusals a second get a line,
-# and `refusalsLeftOut` in the next line counts the others.
+# Principals other than operators may fill only the first half of each file of changes, and each such principal may fill a sixteenth. At
+# most ten rejected requests per second are logged, and `refusalsLeftOut` in the next entry counts those that were skipped.
 #
-# In a line, `proof` is the kind of credentials, and `node` the refused node, if known. A refused path is cut after 256 characters.
-# ACLs are in `read`, `write`, `change` and `recursive`, and the rule of a history in `versions` and `keepMs`. If an ACL file is
-# deleted with an expiring session, every replica logs the principal `the cell`.
+# In an entry, `proof` is the type of credentials, and `node` is the node to which access was denied, if known. The path of a rejected
+# request is truncated after 256 characters. ACL changes use the fields `read`, `write`, `change` and `recursive`, and history rules use
+# `versions` and `keepMs`. If an ACL file is deleted because its session expires, every replica logs the change with the principal
+# `the cell`.
 audit:
-  # [1024 to 1073741824] When the file has this size, it becomes audit.1.log, and a new one begins.
+  # [1024 to 1073741824] When the current file reaches this size, it is renamed to audit.1.log, and a new file is started.
   fileBytes: 16777216
-  # [1 to 1000] How many files of each series to keep.
+  # [1 to 1000] Number of files to retain in each series.
   files: 10
 
-# The log goes to standard error, one line for each event, with times in UTC and control characters escaped. To send it elsewhere,
-# pass -Djava.util.logging.config.file=FILE. The formatter for JSON is io.lockservice.server.logging.JsonLines.
+# A replica logs to standard error, with one line per event, timestamps in UTC, and control characters escaped. To change the destination
+# or the log level, pass -Djava.util.logging.config.file=FILE to Java. For an example, see "Enable debug logging" in
+# docs/running/troubleshooting.md. The formatter class for JSON is io.lockservice.server.logging.JsonLines.
 log:
-  # text, or json with an object on each line: time, level, logger, message, and error if there is a stack trace.
+  # The log format, either text or json. With json, each line is an object with the fields `time`, `level`, `logger` and `message`, and
+  # also `error` if there is a stack trace.
   format: text

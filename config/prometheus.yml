@@ -1,5 +1,5 @@
-# Lets Prometheus scrape a cell and watch it. Copy alerts.yml beside this file, and list the `http` ports of your replicas. Start
-# Prometheus with
+# Sample Prometheus configuration for monitoring a cell. Copy alerts.yml into the same directory, list the `http` ports of your replicas
+# as targets, and start Prometheus with
 #
 #   prometheus --config.file=prometheus.yml
 
@@ -11,12 +11,12 @@ rule_files:
   - alerts.yml
 
 scrape_configs:
-  # One job for each cell. The alerts expect that its name starts with `lockservice`, as in `lockservice-paris`.
+  # Use one job per cell. The alerting rules expect the job name to start with `lockservice`, as in `lockservice-paris`.
   - job_name: lockservice
     static_configs:
       - targets: [localhost:7301, localhost:7302, localhost:7303]
-    # If the cell requires credentials, give Prometheus a token: see docs/running/tokens.md. With `tls.http`, set the scheme to https and name the
-    # CA's certificate.
+    # If the cell requires authentication, give Prometheus a token as described in docs/running/tokens.md. If `tls.http` is true, also
+    # set the scheme to https and specify the CA certificate.
     #
     # authorization: {type: Bearer, credentials_file: prometheus-token}
     # scheme: https

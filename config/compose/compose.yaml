@@ -1,7 +1,7 @@
 # A cell of three containers on one machine, for trying lockservice. docs/running/containers.md shows how to start, secure and restore it.
 x-replica: &replica
   image: lockservice
-  # On a registry, this name may belong to somebody else.
+  # Never pull the image, because this name may belong to someone else in a public registry.
   pull_policy: never
   environment:
     JDK_JAVA_OPTIONS: -Xmx256m

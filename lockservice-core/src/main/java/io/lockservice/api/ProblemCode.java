@@ -13,232 +13,251 @@ public enum ProblemCode {
             400,
             Decided.BY_REQUEST,
             "The request is not valid",
-            "`field` names what is wrong; `detail` says what is allowed."),
+            "`field` identifies the invalid part of the request, and `detail` describes the allowed values."),
     BAD_NAME(
             400,
             Decided.BY_REQUEST,
             "Not a valid name",
-            "A name is /ls/<cell>/<component>/...: components of 1 to 255 bytes without '/' and control characters,"
-                    + " not '.' or '..'; at most 1,024 bytes and 32 components in all. Below /ls/<cell>/zookeeper, a name has up to"
-                    + " 16,384 bytes and 1,024 components of any length."),
+            "A name has the form /ls/<cell>/<component>/... with at most 1,024 bytes and 32 components. Each component has 1"
+                    + " to 255 bytes, contains no '/' or control characters, and is not '.' or '..'. Below /ls/<cell>/zookeeper, a name"
+                    + " can have up to 16,384 bytes and 1,024 components of any length."),
     UNAUTHENTICATED(
             401,
             Decided.BEFORE_REPLICATION,
             "Authentication is required",
-            "`detail` says what the cell accepts: a client certificate, or a token in the header Authorization. Its operators"
-                    + " issue both. If the credentials ended while a write waited, `detail` says that it may have been done. Otherwise this"
-                    + " attempt did nothing, but an earlier one may still be executed."),
+            "`detail` lists the credentials that the cell accepts: a client certificate, or a token in the Authorization"
+                    + " header. The cell's operators issue both. If the credentials became invalid while a write was waiting, `detail`"
+                    + " says that the write may have been executed. Otherwise, this attempt had no effect, but an earlier attempt may"
+                    + " still be executed."),
     PERMISSION_DENIED(
             403,
             Decided.BY_STATE_MACHINE,
             "Permission denied",
-            "`detail` says which right is missing. Some requests are only for operators. If an ACL of a node does not list you:"
-                    + " GET /v1/acls/<name> names its ACLs; the file /ls/<cell>/acl/<ACL> lists who"
-                    + " is allowed, one principal per line."),
+            "`detail` identifies the missing permission. Some requests are restricted to operators. To see which ACLs protect"
+                    + " a node, use GET /v1/acls/<name>. The file /ls/<cell>/acl/<ACL> lists the principals in an ACL, one per line."),
     NO_SUCH_NODE(
             404,
             Decided.BY_STATE_MACHINE,
             "There is no such node",
-            "`detail` names the missing node. If it is a lock, nobody holds it: by default, the node of a lock exists only while"
-                    + " it is in use. If it is the parent of a new node, create it first. PUT of a file or a directory does that"
-                    + " with ?parents=true."),
+            "`detail` identifies the missing node. If you asked about a lock, nobody holds it, because by default a lock's"
+                    + " node exists only while the lock is in use. If the missing node is the parent of a node that you are creating,"
+                    + " create the parent first, or add ?parents=true to the PUT of the file or directory."),
     NOT_FOUND(
             404,
             Decided.BEFORE_REPLICATION,
             "There is no such resource",
-            "`detail` says what is missing: a route, a handle, a rule or a replica. GET /openapi.yaml describes all routes."),
+            "`detail` identifies the missing route, handle, rule or replica. GET /openapi.yaml describes all routes."),
     METHOD_NOT_ALLOWED(
-            405, Decided.BY_REQUEST, "Method not allowed", "The Allow header lists what this resource can do."),
+            405,
+            Decided.BY_REQUEST,
+            "Method not allowed",
+            "The Allow header lists the methods that this resource supports."),
     NOT_ACCEPTABLE(
             406,
             Decided.BY_REQUEST,
             "Not acceptable",
-            "`detail` names the media type of the reply. Accept that type, or leave the Accept header out."),
+            "`detail` gives the media type of the response. Accept that type, or omit the Accept header."),
     UNSUPPORTED_MEDIA_TYPE(
             415,
             Decided.BY_REQUEST,
             "Unsupported media type",
-            "Send JSON as Content-Type: application/json, or leave the header out. Send no Content-Encoding."),
+            "Send JSON with Content-Type: application/json, or omit that header. Do not send a Content-Encoding header."),
     LOCK_HELD(
             409,
             Decided.BY_STATE_MACHINE,
             "The lock is held",
-            "`holders` lists who holds the lock. Wait for it with waitMs, or try again later with the same session."),
+            "`holders` lists the current holders. To wait for the lock, set waitMs. Alternatively, retry later with the same"
+                    + " session."),
     LOCK_DELAYED(
             409,
             Decided.BY_STATE_MACHINE,
             "The lock is in its lock-delay",
-            "The session that held it expired, but its requests may still reach the protected resource. `remainingMs` is the time left:"
-                    + " wait with waitMs, or try again then."),
+            "The previous holder's session has expired, but its requests may still reach the protected resource, so the cell"
+                    + " does not grant the lock yet. `remainingMs` is the remaining delay. Set waitMs to wait for the lock, or retry"
+                    + " after that time."),
     DEADLOCK(
             409,
             Decided.BY_STATE_MACHINE,
             "The wait would be a deadlock",
-            "`cycle` lists who waits for what. Release one of these locks, or always acquire locks in the same order."),
+            "`cycle` lists the waits that form the deadlock. Release one of these locks, or always acquire locks in the same"
+                    + " order."),
     NOT_HELD(
             409,
             Decided.BY_STATE_MACHINE,
             "The lock has no such holder",
-            "A session can release only locks that it holds or waits for. A forced release gets this if no holder has one of its tokens."),
+            "A session can release only locks that it holds or is waiting for. A forced release fails with this error if no"
+                    + " current holder has one of the specified tokens."),
     NODE_EXISTS(
-            409, Decided.BY_STATE_MACHINE, "The node exists", "Use another name, or write to the node that is there."),
+            409, Decided.BY_STATE_MACHINE, "The node exists", "Use a different name, or write to the existing node."),
     NOT_EMPTY(
             409,
             Decided.BY_STATE_MACHINE,
             "The directory is not empty",
-            "Delete its children first. DELETE /v1/nodes/<name> does that with ?recursive=true."),
+            "Delete the directory's children first, or add ?recursive=true to DELETE /v1/nodes/<name>."),
     NOT_A_FILE(
             409,
             Decided.BY_STATE_MACHINE,
             "Not a file",
-            "The name is a directory: it has children but no content. List it, or name a file in it."),
+            "The name refers to a directory, which has children but no content. List the directory, or specify a file in it."),
     NOT_A_DIRECTORY(
             409,
             Decided.BY_STATE_MACHINE,
             "Not a directory",
-            "The name, or one above it, is a file: only locks can be below it. Use another name."),
+            "The name, or one of its ancestors, refers to a file. Only locks can exist below a file. Use a different name."),
     CANNOT_ROLL_BACK(
             409,
             Decided.BEFORE_REPLICATION,
             "The rollback is not possible",
-            "Nothing was done. `detail` says what is in the way."),
+            "Nothing was changed. `detail` explains what prevents the rollback."),
     CHANGE_IN_PROGRESS(
             409,
             Decided.BEFORE_REPLICATION,
             "Another change of the replicas is in progress",
-            "One replica is added or removed at a time: see GET /v1/cell, and try again once no learner is left."),
+            "Only one replica can be added or removed at a time. Check GET /v1/cell, and retry when the cell has no learner."),
     REPLICA_EXISTS(
             409,
             Decided.BEFORE_REPLICATION,
             "There is a replica with that id",
-            "Use another id, or remove that replica first."),
+            "Use a different id, or remove the existing replica first."),
     REPLICA_UNAVAILABLE(
             409,
             Decided.BEFORE_REPLICATION,
             "The replica cannot lead now",
-            "The replica does not answer, does not vote, or is too far behind: see GET /v1/cell, and choose another."),
+            "The replica is unresponsive, is not a voter, or is too far behind. Check GET /v1/cell, and choose a different"
+                    + " replica."),
     REPLICA_TOO_OLD(
             409,
             Decided.BEFORE_REPLICATION,
             "A replica runs an older version",
-            "`detail` names the replica. Upgrade every member, or remove those that are gone: GET /v1/cell shows their versions."
-                    + " If all are upgraded, run `lockctl upgrade finish`."),
+            "`detail` identifies the replica. Upgrade every member, or remove the members that no longer exist. GET /v1/cell"
+                    + " shows their versions. If all members are upgraded, run `lockctl upgrade finish`."),
     QUORUM_AT_RISK(
             409,
             Decided.BEFORE_REPLICATION,
             "The cell could lose its quorum",
-            "First bring back the replicas that do not answer. ?force=true removes this one anyway."),
+            "First bring the unresponsive replicas back. To remove this replica anyway, add ?force=true."),
     SESSION_EXPIRED(
             410,
             Decided.BY_STATE_MACHINE,
             "The session has ended",
-            "The session expired, was closed, or never existed, and it holds nothing any more. To go on working, open a new session."
-                    + " An earlier attempt of a write may have been executed: the idempotency keys of a session end with it, so read"
-                    + " the state to find out."),
+            "The session expired, was closed, or never existed, and it no longer holds any locks. Open a new session to"
+                    + " continue. An earlier attempt of a write may have been executed. A session's idempotency keys are discarded with"
+                    + " the session, so read the current state to find out."),
     COMPACTED(
             410,
             Decided.BEFORE_REPLICATION,
             "These events are no longer kept",
-            "`oldestRevision` is the smallest `since` that can be answered. Read the current state, and continue from the"
-                    + " Lockservice-Revision of that answer."),
+            "`oldestRevision` is the lowest value of `since` that the cell can serve. Read the current state, and resume from"
+                    + " the Lockservice-Revision header of that response."),
     VERSION_GONE(
             410,
             Decided.BEFORE_REPLICATION,
             "That version is not kept",
-            "`detail` names the file. GET /v1/history/<name> lists the versions that are kept."),
+            "`detail` identifies the file. GET /v1/history/<name> lists the versions that the cell has retained."),
     UPGRADE_REQUIRED(
             426,
             Decided.BY_REQUEST,
             "This needs a WebSocket",
-            "Open the channel with Upgrade: websocket. Without one, send single HTTP requests, which can do the same."),
+            "Open the channel with the header Upgrade: websocket. If you cannot use a WebSocket, send individual HTTP"
+                    + " requests, which support the same operations."),
     GENERATION_MISMATCH(
             412,
             Decided.BY_STATE_MACHINE,
             "The node is not at the expected generation",
-            "`stat` describes the node as it is now. Read the node, then try again."),
+            "`stat` contains the node's current metadata. Read the node again, and then retry."),
     SEQUENCER_INVALID(
             412,
             Decided.BY_STATE_MACHINE,
             "The sequencer is not valid",
-            "`reason` says why. The client that sent it no longer holds the lock and must stop."),
+            "`reason` explains why. The client that sent the sequencer no longer holds the lock, and must stop using the"
+                    + " protected resource."),
     CONTENT_TOO_LARGE(
             413,
             Decided.BEFORE_REPLICATION,
             "The content is too large",
-            "`limit` is the largest size allowed, in bytes. `detail` says whether to send less or to ask for less."),
+            "`limit` is the maximum size in bytes. `detail` says whether the request or the response is too large."),
     WRONG_CELL(
             421,
             Decided.BY_REQUEST,
             "The name is in another cell",
-            "Ask a replica of that cell, or begin the name with /ls/local, which stands for the cell that answers."),
+            "Send the request to a replica of that cell, or begin the name with /ls/local, which always refers to the cell"
+                    + " that receives the request."),
     IDEMPOTENCY_MISMATCH(
             422,
             Decided.BY_REQUEST,
             "The idempotency key was used for another request",
-            "A key names one request: use a new key for a new request."),
+            "An idempotency key identifies exactly one request. Use a new key for each new request."),
     SESSION_REQUIRED(
             428,
             Decided.BY_REQUEST,
             "A session is required",
-            "Name your session in the header Lockservice-Session. POST /v1/sessions opens one."),
+            "Send your session id in the Lockservice-Session header. To open a session, use POST /v1/sessions."),
     QUOTA_EXCEEDED(
             429,
             Decided.BEFORE_REPLICATION,
             "A quota is used up",
-            "Nothing was done. `quota` is the key in the configuration of the cell. Use less, or ask the operators for more."),
+            "The request was not executed. `quota` is the name of the quota's key in the cell's configuration. Reduce your"
+                    + " usage, or ask the operators to raise the quota."),
     RATE_LIMITED(
             429,
             Decided.BEFORE_REPLICATION,
             "Too many requests",
-            "Nothing was done. Try again after Retry-After, and wait for locks and events instead of asking again and again."),
+            "The request was not executed. Retry after the time in the Retry-After header. Use waiting requests for locks and"
+                    + " events instead of polling."),
     NO_LEADER(
             503,
             Decided.UNDECIDED,
             "The cell has no leader",
-            "Try again shortly. A write may have been done: retry it with the same Idempotency-Key to find out."),
+            "Retry shortly. A write may have been executed; retry it with the same Idempotency-Key to find out."),
     OVERLOADED(
             503,
             Decided.BEFORE_REPLICATION,
             "The replica is overloaded",
-            "Nothing was done. Try again after Retry-After."),
+            "The request was not executed. Retry after the time in the Retry-After header."),
     STORAGE_FULL(
             507,
             Decided.BEFORE_REPLICATION,
             "The cell is nearly full",
-            "Requests that add data are refused until the replicas have free disk space and heap. Reads, keep-alives,"
-                    + " releases and deletions still work."),
+            "The cell rejects requests that add data until the replicas have enough free disk space and heap. Reads,"
+                    + " keep-alives, lock releases and deletions still work."),
     TOO_STALE(
             503,
             Decided.BEFORE_REPLICATION,
             "The replica's state is too old",
-            "The state may be older than maxStaleMs. Ask another replica."),
+            "The replica's state may be older than maxStaleMs. Send the request to another replica."),
     INTERNAL(
             500,
             Decided.UNDECIDED,
             "Internal error of the replica",
-            "The cause is in the log of the replica. A write may have been done: retry it with the same Idempotency-Key to find out."),
+            "The replica's log shows the cause. A write may have been executed; retry it with the same Idempotency-Key to"
+                    + " find out."),
     URI_TOO_LONG(
             414,
             Decided.BY_REQUEST,
             "The request line is too long",
-            "The first line of a request has at most 64 KiB: shorten the URL."),
+            "The request line is limited to 64 KiB. Shorten the URL."),
     HEADERS_TOO_LARGE(
-            431, Decided.BY_REQUEST, "The headers are too large", "Send fewer or shorter headers: 16 KiB in all."),
+            431,
+            Decided.BY_REQUEST,
+            "The headers are too large",
+            "The headers are limited to 16 KiB in total. Send fewer or shorter headers."),
     WRONG_CELL_ID(
             421,
             Decided.BEFORE_REPLICATION,
             "The request is for another cell",
-            "Nothing was done. Check the address. A cell that was restored or created again has a new id."),
+            "The request was not executed. Check the address. A cell that was restored or recreated has a new cell id."),
     TIMED_OUT(
             503,
             Decided.UNDECIDED,
             "The request has timed out",
-            "The cell has a leader. Try again, or allow more time. A write may have been done: retry it with the same Idempotency-Key to find out."),
+            "The cell has a leader, but the request did not complete in time. Retry it, or allow more time. A write may have"
+                    + " been executed; retry it with the same Idempotency-Key to find out."),
     STOPPING(
             503,
             Decided.UNDECIDED,
             "The replica is stopping",
-            "Ask another replica. A write may have been done: retry it with the same Idempotency-Key to find out.");
+            "Send the request to another replica. A write may have been executed; retry it with the same Idempotency-Key to"
+                    + " find out.");
 
     /** The stage at which a call failed, which determines whether a retry can have a different outcome. */
     private enum Decided {

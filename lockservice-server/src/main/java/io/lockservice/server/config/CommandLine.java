@@ -159,58 +159,58 @@ public final class CommandLine {
     private static CommandSpec checkSpec() {
         return command(
                 CHECK,
-                "Checks the file in --config. Opens no port and writes nothing. Exit status: 0 valid, 1 a file"
-                        + " that it names cannot be used, 2 invalid or usage.",
+                "Validates the file given in --config. Opens no ports and writes nothing. Exit status: 0 valid, 1 a referenced"
+                        + " file cannot be used, 2 invalid file or usage error.",
                 option("--config", "FILE", Path.class, "the cell's YAML file"),
                 option(
                         "--replica",
                         "ID",
                         Integer.class,
-                        "also read the certificates, tokens and keys of this replica"));
+                        "also validate the certificates, tokens and keys of this replica"));
     }
 
     private static CommandSpec backupSpec() {
         return command(
                 BACKUP,
-                "Writes a backup of an earlier state from a stopped replica's data directory, and lists the writes"
-                        + " that it leaves out. By default it ends before the first command that cannot be applied, or with"
-                        + " the log. Does not change the directory. Exit status: 0 done, 1 refused, 2 usage.",
+                "Creates a backup of an earlier state from a stopped replica's data directory, and lists the writes that the"
+                        + " backup omits. By default, the backup includes the log up to the first command that cannot be applied, or the"
+                        + " entire log. Does not modify the directory. Exit status: 0 success, 1 failure, 2 usage error.",
                 option("--data", "DIR", Path.class, "the replica's data directory; required"),
                 option(
                         "--to",
                         "FILE",
                         Path.class,
-                        "the backup: a new file, or - for standard output; required without --list"),
-                option("--before-slot", "SLOT", Long.class, "leave out this slot and all later ones"),
+                        "the new backup file, or - for standard output; required without --list"),
+                option("--before-slot", "SLOT", Long.class, "omit this log slot and all later slots"),
                 option(
                         "--before-time",
                         "TIME",
                         String.class,
-                        "leave out what was written from this time on, such as 2030-01-02T03:04:05Z"),
+                        "omit all writes from this time on, such as 2030-01-02T03:04:05Z"),
                 flag("--list", "only list the writes in the log, with their slots and times"),
                 option(
                         "--config",
                         "FILE",
                         Path.class,
-                        "the cell's YAML file; only data of protocol version 1 need it"));
+                        "the cell's YAML file; needed only for data written by protocol version 1"));
     }
 
     private static CommandSpec restoreSpec() {
         return command(
                 RESTORE,
-                "Creates the data directory of one replica from a backup. A new cell then continues from"
-                        + " that backup. All four options are required. Exit status: 0 done, 1 damaged or refused, 2 usage.",
+                "Creates the data directory of one replica from a backup. A new cell then starts from that state. All four"
+                        + " options are required. Exit status: 0 success, 1 the backup is damaged or the restore failed, 2 usage error.",
                 option("--from", "CHECKPOINT", Path.class, "the backup, or - for standard input"),
                 option("--data", "DIR", Path.class, "a directory that is empty or does not exist"),
                 option("--config", "FILE", Path.class, "the cell's YAML file"),
-                option("--replica", "ID", Integer.class, "which replica of the file starts from the backup"));
+                option("--replica", "ID", Integer.class, "the id of the replica to restore"));
     }
 
     private static CommandSpec putBackSpec() {
         return command(
                 PUT_BACK,
-                "Restores data that a replica has set aside, and sets aside its current data instead. Stop the"
-                        + " replica first. Exit status: 0 done, 1 refused, 2 usage.",
+                "Restores data that a replica has quarantined in a set-aside directory, and quarantines its current data instead."
+                        + " Stop the replica first. Exit status: 0 success, 1 failure, 2 usage error.",
                 option("--data", "DIR", Path.class, "the replica's data directory; required"),
                 option("--from", "NAME", String.class, "the subdirectory to put back, such as set-aside-1; required"));
     }
@@ -218,8 +218,8 @@ public final class CommandLine {
     private static CommandSpec verifySpec() {
         return command(
                 "verify",
-                "Reads every file of a stopped replica's data directory and says which are damaged. Changes"
-                        + " nothing. Exit status: 0 all sound, 1 damaged or not readable, 2 usage.",
+                "Reads every file in a stopped replica's data directory and reports which files are damaged. Changes nothing."
+                        + " Exit status: 0 all files are intact, 1 a file is damaged or unreadable, 2 usage error.",
                 option("--data", "DIR", Path.class, "the replica's data directory; required"));
     }
 
@@ -283,17 +283,17 @@ public final class CommandLine {
     static CommandSpec spec() {
         CommandSpec spec = command(
                 "lockservice-server",
-                "A lock and name service. With --config, --replica and --data, it runs one replica. Without --config, it runs a whole"
-                        + " cell of three replicas in this process.",
+                "A distributed lock and name service. With --config, --replica and --data, it runs one replica. Without --config,"
+                        + " it runs a complete cell of three replicas in this process.",
                 option("--config", "FILE", Path.class, "the cell's YAML file"),
                 option("--replica", "ID", Integer.class, "the id of this replica in that file"),
-                option("--data", "DIR", Path.class, "where the data is kept; ./data without --config"),
+                option("--data", "DIR", Path.class, "the data directory; defaults to ./data without --config"),
                 option(
                         "--zookeeper",
                         "PORT",
                         Integer.class,
-                        "without --config: serve ZooKeeper clients at this port and the next two"),
-                flag("--join", "this replica joins a cell that exists: it has no vote until the cell gives it one"));
+                        "without --config: serve ZooKeeper clients on this port and the next two ports"),
+                flag("--join", "join an existing cell; the replica does not vote until the cell has made it a voter"));
         spec.addSubcommand(CHECK, checkSpec());
         spec.addSubcommand("verify", verifySpec());
         spec.addSubcommand(BACKUP, backupSpec());

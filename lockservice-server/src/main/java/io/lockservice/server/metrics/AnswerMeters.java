@@ -26,7 +26,7 @@ final class AnswerMeters {
 
     private static Timer timer(MeterRegistry meters, String kind) {
         return Timer.builder("lockservice.answers")
-                .description("Time that the cell takes to answer, without the requests that ask to wait")
+                .description("Latency of requests, excluding requests that ask to wait for a lock or an event")
                 .tag("kind", kind)
                 .serviceLevelObjectives(MeterRegistrar.steps())
                 .register(meters);

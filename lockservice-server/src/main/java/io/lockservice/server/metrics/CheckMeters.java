@@ -12,12 +12,12 @@ public final class CheckMeters {
         register.gauge(
                 "lockservice.checks.skipped.instances",
                 "instances",
-                "Instances in the whole cell whose check no replica can run, so that their status may be out of date",
+                "Number of service instances in the cell whose health check no replica can run. Their status may be out of date",
                 () -> unchecked.getAsInt());
         register.gauge(
                 "lockservice.checks.late",
                 MeterRegistrar.SECONDS,
-                "How long the oldest check that is due has waited to start at this replica",
+                "How long the most overdue health check has been waiting to start on this replica",
                 () -> MeterRegistrar.seconds(lateNanos.getAsLong()));
     }
 

@@ -36,23 +36,28 @@ final class DnsMeters implements DnsMetrics {
                         .counter(
                                 "lockservice.dns.replies",
                                 QUERIES,
-                                "DNS replies. `servfail`: the data is older than dns.maxStaleMs. `refused`: the name is in another zone");
+                                "DNS responses. `servfail` means that the data is older than dns.maxStaleMs, and `refused` that the name is in"
+                                        + " another zone");
             }
             replies.put(transport, byCode);
         }
         truncated = register.counter(
-                "lockservice.dns.truncated", QUERIES, "Truncated UDP replies, which tell the client to use TCP");
-        stale = register.counter("lockservice.dns.stale", QUERIES, "Answers from data older than dns.maxStaleMs");
+                "lockservice.dns.truncated",
+                QUERIES,
+                "Truncated UDP responses, which tell the client to retry over TCP");
+        stale = register.counter(
+                "lockservice.dns.stale", QUERIES, "DNS responses served from data older than dns.maxStaleMs");
         for (Dropped reason : Dropped.values()) {
             MeterRegistrar ofReason = register.tagged("reason", label(reason));
             String description =
-                    "DNS queries that got no reply. `limited`: too many came from one network. `failed`: a bug";
+                    "DNS queries that received no response. `limited` means that one network sent too many queries, and `failed`"
+                            + " indicates a bug";
             dropped.put(reason, ofReason.counter("lockservice.dns.dropped", QUERIES, description));
         }
         register.gauge(
                 "lockservice.dns.connections",
                 "connections",
-                "Open DNS connections. At 1,000, the one that was idle longest is closed",
+                "Open DNS connections. At 1,000, the replica closes the connection that has been idle longest",
                 connections::get);
     }
 

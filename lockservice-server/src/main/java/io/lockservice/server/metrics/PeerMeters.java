@@ -37,7 +37,8 @@ final class PeerMeters {
         this.strangers = MultiGauge.builder("lockservice.bus.stranger.heard")
                 .baseUnit(MeterRegistrar.BOOLEAN)
                 .description(
-                        "1 for each replica of another cell that has sent to this one in the last two minutes; at most 16")
+                        "1 for each replica of another cell that has sent messages to this replica in the last two minutes, for at most"
+                                + " 16 such replicas")
                 .register(register.meters());
     }
 
@@ -79,32 +80,35 @@ final class PeerMeters {
                 ofPeer.gauge(
                         "lockservice.peer.observer",
                         MeterRegistrar.BOOLEAN,
-                        "1 if the peer is an observer. NaN at followers",
+                        "1 if the peer is an observer. NaN on followers",
                         () -> ofLeader(peer, each -> MeterRegistrar.number(each.observes()))),
                 ofPeer.gauge(
                         "lockservice.peer.reachable",
                         MeterRegistrar.BOOLEAN,
-                        "1 if the leader has heard from the peer lately. NaN at followers",
+                        "1 if the leader has recently received a message from the peer. NaN on followers",
                         () -> ofLeader(peer, each -> MeterRegistrar.number(each.reachable()))),
                 ofPeer.gauge(
                         "lockservice.peer.lag",
                         "slots",
-                        "Number of slots that the peer lags behind, as it last reported. Above 1,000 it cannot lead. NaN at followers",
+                        "Number of log slots by which the peer lags, according to its last report. Above 1,000, it cannot become the"
+                                + " leader. NaN on followers",
                         () -> ofLeader(peer, each -> each.lagSlots() < 0 ? Double.NaN : each.lagSlots())),
                 ofPeer.gauge(
                         "lockservice.bus.peer.connected",
                         MeterRegistrar.BOOLEAN,
-                        "0 from a failed write to the peer until a write succeeds and something is heard from it again",
+                        "1 if the peer is connected. After a failed write to the peer, 0 until a write succeeds and a message arrives"
+                                + " from the peer",
                         () -> ofBus(peer, each -> MeterRegistrar.number(each.reachable()))),
                 ofPeer.gauge(
                         "lockservice.bus.peer.silence",
                         MeterRegistrar.SECONDS,
-                        "Time since the last message from the peer; NaN if there was none. Followers need not hear each other",
+                        "Time since the last message from the peer, or NaN if there has been none. It is normal for followers not to"
+                                + " exchange messages",
                         () -> ofBus(peer, each -> each.heardMs() < 0 ? Double.NaN : each.heardMs() / MS_PER_SECOND)),
                 ofPeer.gauge(
                         "lockservice.bus.peer.pending",
                         BaseUnits.BYTES,
-                        "Bytes that wait for the connection to the peer, up to bus.windowBytes",
+                        "Bytes queued for the connection to the peer, up to bus.windowBytes",
                         () -> ofBus(peer, PeerStatus::pendingBytes)),
                 ofPeer.counter(
                         "lockservice.bus.peer.sent",
@@ -119,7 +123,7 @@ final class PeerMeters {
                 ofPeer.counter(
                         "lockservice.bus.peer.dropped",
                         "messages",
-                        "Messages dropped because the peer was slow or unreachable. They are sent again later",
+                        "Messages dropped because the peer was slow or unreachable. They are resent later",
                         () -> countedByBus(peer, PeerStatus::droppedMessages)),
                 ofPeer.counter(
                         "lockservice.bus.peer.failed",
@@ -129,7 +133,8 @@ final class PeerMeters {
                 ofPeer.counter(
                         "lockservice.bus.peer.stale",
                         "envelopes",
-                        "Batches of messages from an older process of the peer. Keeps growing if two processes run as one replica",
+                        "Message batches received from an older process of the peer. Keeps increasing if two processes run with the same"
+                                + " replica id",
                         () -> countedByBus(peer, PeerStatus::staleEnvelopes)));
     }
 

@@ -76,13 +76,13 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
         register.counter(
                 "lockservice.bus.damaged",
                 "messages",
-                "Messages, or batches of them, dropped because they could not be read",
+                "Messages or message batches that were dropped because they could not be decoded",
                 () -> sources.bus().get().damaged());
         register.counter(
                 "lockservice.bus.strangers",
                 "envelopes",
-                "Batches of messages from another cell or a non-member, or with another replica's certificate. Look for a wrong"
-                        + " address, or a removed replica that still runs",
+                "Message batches from another cell, from a non-member, or with another replica's certificate. Check for a wrong"
+                        + " address, or for a removed replica that is still running",
                 () -> sources.bus().get().fromNonMembers());
         register.gauge(
                 "lockservice.certificate.start",
@@ -111,13 +111,13 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
         register.counter(
                 "lockservice.http.channel.refused",
                 "messages",
-                "Channels closed because a client sent an invalid message, or more than its window",
+                "Channels closed because the client sent an invalid message or exceeded its flow control window",
                 refusedMessages::sum);
         dns = new DnsMeters(register);
         register.gauge(
                 "lockservice.jwt.failing.issuers",
                 "issuers",
-                "Issuers of JWTs whose keys this replica could not fetch at its last attempt",
+                "Number of JWT issuers whose keys this replica failed to fetch on its last attempt",
                 () -> failingIssuers.getAsInt());
         checks = new CheckMeters(register);
         ZooKeeperMeters.add(register, zooKeeper);
@@ -137,7 +137,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
                 .counter(
                         "lockservice.quota.refusals",
                         "requests",
-                        "Requests refused because a quota was used up. The label is its key, such as quotas.nodes");
+                        "Requests rejected because a quota was exhausted. The label is the quota's key, such as quotas.nodes");
     }
 
     private void addProcess() {

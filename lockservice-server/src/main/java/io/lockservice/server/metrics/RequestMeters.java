@@ -23,7 +23,8 @@ final class RequestMeters {
             for (int status = 0; status < STATUSES.size(); status++) {
                 timers[kind][status] = Timer.builder("lockservice.http.requests")
                         .description(
-                                "Number and duration of all requests, including waits. The status is `none` if the client disconnected")
+                                "Number and duration of all requests, including time spent waiting for locks and events. The status is `none` if"
+                                        + " the client disconnected")
                         .tags("kind", KINDS.get(kind), "status", STATUSES.get(status))
                         .register(meters);
             }

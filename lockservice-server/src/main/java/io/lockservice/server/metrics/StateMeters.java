@@ -17,18 +17,19 @@ final class StateMeters {
         register.gauge(
                 "lockservice.fault.tolerance",
                 "voters",
-                "How many voters may stop, whichever they are, while the cell still writes. NaN at followers",
+                "Number of voters that can fail, in any combination, while the cell can still commit writes. NaN on followers",
                 () -> tolerance(cell.get()));
-        register.gauge("lockservice.cell.voters", "voters", "Replicas with a vote", () -> voters(cell.get()));
+        register.gauge("lockservice.cell.voters", "voters", "Number of voting replicas", () -> voters(cell.get()));
         register.gauge(
                 "lockservice.replica.leader",
                 MeterRegistrar.BOOLEAN,
-                "1 if this replica leads. A replaced leader briefly shows 1 too",
+                "1 if this replica is the leader. A leader that has been replaced may briefly still report 1",
                 () -> MeterRegistrar.number(isLeader(replica.get())));
         register.gauge(
                 "lockservice.replica.ready",
                 MeterRegistrar.BOOLEAN,
-                "1 if this replica can serve: it knows a serving leader, that leader hears it, and it has caught up",
+                "1 if this replica can serve requests: it knows an active leader, its messages reach that leader, and it has"
+                        + " caught up with the log",
                 () -> MeterRegistrar.number(replica.get().ready()));
         register.gauge(
                 "lockservice.replica.observer",
@@ -38,7 +39,8 @@ final class StateMeters {
         register.gauge(
                 "lockservice.state.age",
                 MeterRegistrar.SECONDS,
-                "How old this replica's stale reads can be. NaN if it has not caught up with a leader since its start",
+                "Maximum age of the data that stale reads on this replica return. NaN if the replica has not caught up with a"
+                        + " leader since it started",
                 () -> seconds(replica.get().stateAgeMs()));
         register.gauge(
                 "lockservice.disk.low",
@@ -48,17 +50,17 @@ final class StateMeters {
         register.gauge(
                 "lockservice.cell.level",
                 "versions",
-                "The cluster version, which every member of the cell was known to run",
+                "The cluster version, which is the highest protocol version that all members have been known to run",
                 () -> ofLevel(cell.get(), Reply.CellLevel::level));
         register.gauge(
                 "lockservice.cell.oldest.version",
                 "versions",
-                "The oldest version that a member of the cell may run",
+                "The oldest protocol version that a member of the cell may run",
                 () -> ofLevel(cell.get(), Reply.CellLevel::oldestVersion));
         register.gauge(
                 "lockservice.slot.chosen",
                 "slots",
-                "Last slot of the log that this replica has applied",
+                "Last log slot that this replica has applied",
                 () -> replica.get().chosenSlot());
         register.gauge(
                 "lockservice.revision",
@@ -68,7 +70,7 @@ final class StateMeters {
         register.gauge(
                 "lockservice.epoch",
                 "epochs",
-                "The epoch of this replica's state; it grows with each change of leader",
+                "The epoch of this replica's state, which increases with every leader change",
                 () -> replica.get().epoch());
         register.gauge(
                 "lockservice.sessions",
@@ -78,17 +80,17 @@ final class StateMeters {
         register.gauge(
                 "lockservice.state.heap",
                 "bytes",
-                "Approximate heap usage of the state, without the history of files",
+                "Approximate heap usage of the state, excluding the version history of files",
                 () -> replica.get().heap().stateBytes());
         register.gauge(
                 "lockservice.state.heap.limit",
                 "bytes",
-                "Heap usage of the state at which the cell refuses requests that make it larger",
+                "Heap usage of the state at which the cell rejects requests that add data",
                 () -> replica.get().heap().limitBytes());
         register.gauge(
                 "lockservice.history.versions",
                 "versions",
-                "Earlier versions of files and directories",
+                "Number of earlier versions of files and directories in the history",
                 () -> replica.get().heap().versions());
         register.gauge(
                 "lockservice.history.heap",
@@ -98,42 +100,44 @@ final class StateMeters {
         register.gauge(
                 "lockservice.nodes",
                 "nodes",
-                "Files and directories",
+                "Number of files and directories",
                 () -> cell.get().nodes());
         register.gauge(
                 "lockservice.locks",
                 "locks",
-                "Locks that are held or waited for",
+                "Number of locks that have a holder or a waiter",
                 () -> cell.get().locks());
         register.gauge(
                 "lockservice.lock.oldest.held",
                 MeterRegistrar.SECONDS,
-                "Age of the oldest hold, counted at most from this replica's start. An election's lock grows old, so do not alert on this",
+                "How long the longest-held lock has been held, at most since this replica started. Election locks are held"
+                        + " indefinitely, so do not alert on this",
                 () -> replica.get().locks().oldestMs() / MS_PER_SECOND);
         register.gauge(
                 "lockservice.lock.oldest.blocking",
                 MeterRegistrar.SECONDS,
-                "Age of the oldest hold among the locks that have refused or queued a new request in the last ten minutes",
+                "How long the longest-held lock has been held, among locks that have rejected or queued a new request in the last"
+                        + " ten minutes",
                 () -> replica.get().locks().blockingMs() / MS_PER_SECOND);
         register.gauge(
                 "lockservice.lock.longest.queue",
                 "waiters",
-                "The most sessions that wait for one lock",
+                "Number of sessions in the longest queue for a lock",
                 () -> replica.get().locks().longestQueue());
         register.gauge(
                 "lockservice.copies",
                 "copies",
-                "Cache entries that clients may hold. Only the leader counts them",
+                "Number of entries that clients may have in their caches. Only the leader counts them",
                 () -> replica.get().duties().cacheEntries());
         register.gauge(
                 "lockservice.writes.waiting",
                 "writes",
-                "Writes that wait until clients have invalidated cache entries. Only the leader counts them",
+                "Writes that are waiting for clients to invalidate their cache entries. Only the leader counts them",
                 () -> replica.get().duties().waitingWrites());
         register.gauge(
                 "lockservice.leases.stretched",
                 MeterRegistrar.BOOLEAN,
-                "1 if leases may be longer than their sessions asked for, because a leader of version 1 was overloaded",
+                "1 if leases may be longer than their sessions requested, because a leader that ran version 1 was overloaded",
                 () -> MeterRegistrar.number(replica.get().duties().leasesStretched()));
         addHiccups(register, () -> replica.get().hiccups());
     }
@@ -142,17 +146,18 @@ final class StateMeters {
         register.counter(
                 "lockservice.late.steps",
                 "steps",
-                "Steps of this replica that began 250 ms or more too late, because its process was paused or busy",
+                "Event loop iterations that started 250 ms or more late, because the replica's process was paused or busy",
                 () -> hiccups.get().lateSteps());
         register.counter(
                 "lockservice.late",
                 MeterRegistrar.SECONDS,
-                "The time by which the late steps of this replica were late",
+                "Total delay of the event loop iterations that started late",
                 () -> MeterRegistrar.seconds(hiccups.get().lateNanos()));
         register.counter(
                 "lockservice.dropped.writes",
                 "writes",
-                "Forwarded writes that this leader dropped after a pause longer than paxos.leaseMs. Their replicas send them again",
+                "Forwarded writes that this leader dropped after a pause longer than paxos.leaseMs. The forwarding replicas"
+                        + " resend them",
                 () -> hiccups.get().droppedWrites());
     }
 

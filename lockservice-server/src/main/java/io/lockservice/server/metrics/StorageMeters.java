@@ -24,7 +24,7 @@ final class StorageMeters {
         register.gauge(
                 "lockservice.journal.append.slowest",
                 MeterRegistrar.SECONDS,
-                "Longest duration of an append to the journal since the start",
+                "Longest duration of an append to the journal since the replica started",
                 () -> MeterRegistrar.seconds(journal.get().slowestAppendNanos()));
         register.counter(
                 "lockservice.journal.records",
@@ -34,7 +34,7 @@ final class StorageMeters {
         register.gauge(
                 "lockservice.journal.queued",
                 BaseUnits.BYTES,
-                "Bytes that are not synced yet",
+                "Journal bytes that have not been synced to disk yet",
                 () -> journal.get().queuedBytes());
     }
 
@@ -42,17 +42,17 @@ final class StorageMeters {
         register.gauge(
                 "lockservice.checkpoint.duration",
                 MeterRegistrar.SECONDS,
-                "Duration of writing and verifying the last checkpoint; NaN if there was none since the start",
+                "Time taken to write and verify the last checkpoint, or NaN if the replica has written none since it started",
                 () -> MeterRegistrar.seconds(checkpoints.get().lastNanos()));
         register.gauge(
                 "lockservice.checkpoint.size",
                 BaseUnits.BYTES,
-                "Size of the newest checkpoint, 0 if there is none",
+                "Size of the newest checkpoint, or 0 if there is none",
                 () -> checkpoints.get().newestBytes());
         register.gauge(
                 "lockservice.checkpoint.slot",
                 "slots",
-                "Last slot of the log that the newest checkpoint contains, 0 if there is none",
+                "Last log slot that the newest checkpoint includes, or 0 if there is no checkpoint",
                 () -> checkpoints.get().newestSlot());
         register.counter(
                 "lockservice.checkpoint.taken",
@@ -75,17 +75,18 @@ final class StorageMeters {
         register.gauge(
                 "lockservice.backup.period",
                 MeterRegistrar.SECONDS,
-                "Time between two scheduled backups; NaN if there are none",
+                "Interval between scheduled backups, or NaN if they are disabled",
                 () -> everyMs == 0 ? Double.NaN : everyMs / 1e3);
         register.gauge(
                 "lockservice.backup.last.success",
                 MeterRegistrar.SECONDS,
-                "Unix time of the newest scheduled backup that this replica has seen as leader, or 0. Take the maximum over the cell",
+                "Unix time of the newest scheduled backup that this replica has seen while it was the leader, or 0. Take the"
+                        + " maximum across the cell",
                 () -> backups.get().lastSuccessUnixMs() / 1e3);
         register.gauge(
                 "lockservice.backup.failures",
                 "attempts",
-                "Failed attempts of this replica since the last scheduled backup that succeeded",
+                "Failed backup attempts on this replica since the last successful scheduled backup",
                 () -> backups.get().failures());
     }
 }

@@ -18,23 +18,23 @@ final class ZooKeeperMeters {
         register.counter(
                 "lockservice.zookeeper.cut.off",
                 CONNECTIONS,
-                "Connections of ZooKeeper clients that were refused or ended because of a fault or a limit",
+                "ZooKeeper client connections that were rejected or closed because of an error or a limit",
                 traffic::cutOff);
         register.gauge("lockservice.zookeeper.watches", "watches", "Watches of ZooKeeper clients", traffic::watches);
         register.gauge(
                 "lockservice.zookeeper.open.requests",
                 REQUESTS,
-                "Requests of ZooKeeper clients that have no reply yet",
+                "ZooKeeper requests that are waiting for a response",
                 traffic::outstanding);
         register.counter(
                 "lockservice.zookeeper.replies",
                 REQUESTS,
-                "Answered requests of ZooKeeper clients, without pings",
+                "Completed ZooKeeper requests, excluding pings",
                 traffic::answered);
         register.counter(
                 "lockservice.zookeeper.reply.time",
                 MeterRegistrar.SECONDS,
-                "The time that the answered requests of ZooKeeper clients have taken",
+                "Total latency of the completed ZooKeeper requests",
                 () -> MeterRegistrar.seconds(traffic.answeredNanos()));
     }
 }
