@@ -78,9 +78,9 @@ public record MemoryBudget(long heapBytes) {
         return Math.min(8 * MIB, heapBytes / 256);
     }
 
-    /** For the recent changes of instances. */
+    /** For each of these: the recent status changes of instances, and their departures. */
     public long statusHistoryBytes() {
-        return Math.min(32 * MIB, heapBytes / 256);
+        return Math.min(16 * MIB, heapBytes / 512);
     }
 
     /** How many connections may be open. */

@@ -89,7 +89,7 @@ final class MemoryBudgetTest {
                 + parts.headBytes()
                 + parts.channelRequestBytes()
                 + parts.encodedServicesBytes()
-                + parts.statusHistoryBytes()
+                + 2 * parts.statusHistoryBytes()
                 + ofClients(parts);
         return PROCESS + PARSED_ACLS + ONE_REPLY_AT_WORK + core + http;
     }
