@@ -4,16 +4,30 @@ import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.cell.table.NodeObserver;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /** Collects what the current step of the replica changes for the registry. Not thread-safe. */
 final class RegistryChanges implements NodeObserver {
+    /** Changes of one file that are closer together than this count as a single change. */
+    private static final long SAME_CHANGE_MS = 1_000;
+
+    private final LongSupplier cellTimeMs;
     private Step step = new Step();
 
+    RegistryChanges(LongSupplier cellTimeMs) {
+        this.cellTimeMs = cellTimeMs;
+    }
+
     static final class Step {
-        /** Registrations and marks. */
-        final Set<Name> files = new LinkedHashSet<>();
+        /** Registrations and marks, each with the time of its last change, in the order of those changes. */
+        final Map<Name, Long> files = new LinkedHashMap<>();
+
+        /** When a file last changed for a second time, or 0. A replica that catches up applies hours of changes in one step. */
+        long overwrittenMs;
 
         /** Those of {@link #files} whose session has expired. */
         final Set<Name> expired = new HashSet<>();
@@ -38,7 +52,12 @@ final class RegistryChanges implements NodeObserver {
     public void changed(Name name, boolean hasOtherAcl) {
         int depth = name.isIn(Name.SERVICES) ? name.depth() : 0;
         if (depth == RegistryFiles.INSTANCE_DEPTH) {
-            step.files.add(name);
+            long nowMs = cellTimeMs.getAsLong();
+            Long earlierMs = step.files.remove(name);
+            step.files.put(name, nowMs);
+            if (earlierMs != null && nowMs - earlierMs >= SAME_CHANGE_MS) {
+                step.overwrittenMs = nowMs;
+            }
         } else if (depth == RegistryFiles.SERVICE_DEPTH) {
             step.directories.add(name);
             if (hasOtherAcl) {
@@ -52,7 +71,7 @@ final class RegistryChanges implements NodeObserver {
     @Override
     public void expired(Name name) {
         if (name.isIn(Name.SERVICES) && name.depth() == RegistryFiles.INSTANCE_DEPTH) {
-            step.files.add(name);
+            changed(name, false);
             step.expired.add(name);
         }
     }

@@ -40,7 +40,7 @@ public final class ServiceView {
     private final Context context;
     private final RegistryFiles files;
     private final Name root;
-    private final RegistryChanges changes = new RegistryChanges();
+    private final RegistryChanges changes;
     private final Map<Name, Set<Runnable>> watchers = new HashMap<>();
     private final RevisionWaits waits = new RevisionWaits();
     private final EmptiedServices emptied = new EmptiedServices(System::nanoTime);
@@ -57,13 +57,14 @@ public final class ServiceView {
     private long seenRevision;
     private long rulesDigest;
 
-    /** When the view last read all files. It has seen every departure since then. */
-    private long loadedMs;
+    /** When the view last read all files, or missed a change. It has seen every departure since then. */
+    private long completeSinceMs;
 
     /** A view that is empty until {@link #start}. {@code context} is the replica's event loop. */
     public ServiceView(StateMachine state, Context context) {
         this.state = state;
         this.context = context;
+        this.changes = new RegistryChanges(state::timeMs);
         this.files = new RegistryFiles(state);
         this.root = files.root();
     }
@@ -151,7 +152,7 @@ public final class ServiceView {
 
     /** The time since which {@link #departures} is complete, in milliseconds since 1970. */
     public long departuresSinceMs(Name service) {
-        return Math.max(loadedMs, departures.completeSinceMs(service));
+        return Math.max(completeSinceMs, departures.completeSinceMs(service));
     }
 
     /** Whether the service has a directory. The first registration creates that, and it stays when the last instance leaves. */
@@ -330,10 +331,10 @@ public final class ServiceView {
             into.rulesChanged();
         }
         services.forEach(each -> into.rightsChanged(each, state.revision()));
-        step.files.forEach(file -> services.add(Registrations.service(file)));
+        step.files.keySet().forEach(file -> services.add(Registrations.service(file)));
         step.directories.forEach(into::relabel);
         Map<Name, InstanceFiles> before = new LinkedHashMap<>();
-        for (Name file : step.files) {
+        for (Name file : step.files.keySet()) {
             before.computeIfAbsent(RegistryFiles.instanceOf(file), into::files);
             files.read(file, into);
         }
@@ -341,11 +342,12 @@ public final class ServiceView {
             return;
         }
         noteLost(before, step.directories);
+        completeSinceMs = Math.max(completeSinceMs, step.overwrittenMs);
         if (!before.isEmpty()) {
             Map<Name, InstanceFiles> changed = new HashMap<>();
             before.forEach((instance, was) -> {
                 changed.put(instance, into.files(instance));
-                noteChanges(instance, was, into.files(instance), step.expired.contains(instance));
+                noteChanges(instance, was, into.files(instance), step);
             });
             unchecked = into.unchecked();
             follower.changed(changed, false);
@@ -353,11 +355,12 @@ public final class ServiceView {
         tell(services);
     }
 
-    private void noteChanges(Name instance, InstanceFiles before, InstanceFiles now, boolean hasExpired) {
+    private void noteChanges(Name instance, InstanceFiles before, InstanceFiles now, RegistryChanges.Step step) {
         // A cell records no times until its upgrade to version 7 is finished.
-        long timeMs = state.timeMs() == 0 ? System.currentTimeMillis() : state.timeMs();
+        long timeMs =
+                state.timeMs() == 0 ? System.currentTimeMillis() : step.files.getOrDefault(instance, state.timeMs());
         Registered last = now.registration() == null ? before.shown(instance.leaf()) : null;
-        Departure departure = last == null ? null : Departure.of(timeMs, last, hasExpired);
+        Departure departure = last == null ? null : Departure.of(timeMs, last, step.expired.contains(instance));
         if (departure != null) {
             departures.add(Registrations.service(instance), departure);
         }
@@ -393,7 +396,7 @@ public final class ServiceView {
         Map<Name, InstanceFiles> before = new HashMap<>();
         known().services().values().forEach(service -> before.putAll(service.files()));
         registrations = complete;
-        loadedMs = System.currentTimeMillis();
+        completeSinceMs = System.currentTimeMillis();
         unchecked = complete.unchecked();
         loading = null;
         noteLost(before, List.copyOf(emptied.all()));

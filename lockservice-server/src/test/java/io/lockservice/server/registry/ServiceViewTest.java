@@ -283,6 +283,39 @@ final class ServiceViewTest {
         assertEquals(List.of(), ports("outsider"));
     }
 
+    private void prepareAt(long timeMs, Request request) {
+        state.apply(new Command.SetTime(timeMs));
+        prepare(request);
+    }
+
+    @Test
+    void aReplicaThatCatchesUpInOneStepReportsTheTrueTimesOfDepartures() {
+        prepare(instance("a", 80), instance("b", 81));
+        start();
+        long startMs = view.departuresSinceMs(WEB);
+        prepareAt(startMs + 10_000, delete(WEB.child("a")));
+        prepareAt(startMs + 20_000, delete(WEB.child("b")));
+        prepareAt(startMs + 30_000, instance("c", 82));
+        view.stepped();
+
+        assertEquals(
+                List.of(startMs + 20_000, startMs + 10_000),
+                view.departures(WEB, INSIDER).stream().map(Departure::timeMs).toList());
+        assertEquals(startMs, view.departuresSinceMs(WEB));
+    }
+
+    @Test
+    void aReplicaThatHasMissedADepartureDoesNotClaimACompleteList() {
+        prepare(instance("a", 80));
+        start();
+        long startMs = view.departuresSinceMs(WEB);
+        prepareAt(startMs + 10_000, delete(WEB.child("a")));
+        prepareAt(startMs + 20_000, instance("a", 80));
+        view.stepped();
+
+        assertEquals(startMs + 20_000, view.departuresSinceMs(WEB));
+    }
+
     private static Request rule(String name) {
         return new Request.SetAclRule(new NamedAcls(SERVICES.child(name), "readers", "readers", "readers"));
     }
