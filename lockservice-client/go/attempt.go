@@ -50,13 +50,22 @@ func (a *attempt) delay() time.Duration {
 // cancelIfDraining ends an attempt whose call has moved, so that the replica need not wait for it to shut down.
 func (a *attempt) cancelIfDraining() {
 	if carrier := a.channel.Load(); carrier != nil && carrier.isDraining.Load() {
-		a.isNeedless.Store(true)
-		a.cancel()
+		a.abandon()
 	}
+}
+
+func (a *attempt) abandon() {
+	a.isNeedless.Store(true)
+	a.cancel()
 }
 
 func (a *attempt) isHTTPAtProxy() bool {
 	return a.channel.Load() == nil && a.isSent.Load() && !a.replica.cell.members.lists(a.replica)
+}
+
+// isOvertakenAtProxy says whether a later request was served by a proxy that may have chosen another replica for it.
+func (a *attempt) isOvertakenAtProxy() bool {
+	return a.isHTTPAtProxy() && a.started.Before(a.replica.servedStart.get())
 }
 
 // sharesConnection says whether this attempt went to the same address as the other, and on its channel or after it.
@@ -91,6 +100,11 @@ func (a *attempt) metOverload() bool {
 	return a.isRefusedAs("overloaded") || a.isRefusedAs("rate-limited") || a.isRefusedAs("timed-out")
 }
 
+// isFinal says whether a retry would not change the response.
+func (a *attempt) isFinal() bool {
+	return a.response.Status < 500 && !a.metOverload() || a.response.Status == http.StatusInsufficientStorage
+}
+
 func (a *attempt) lacksLeader() bool {
 	return a.isRefusedAs("no-leader") || a.isRefusedAs("too-stale")
 }
@@ -121,7 +135,7 @@ func (a *attempt) send(request *http.Request) {
 		// A new connection may lead to the own cell, and it has the renewed certificate.
 		r.transport.CloseIdleConnections()
 		a.channel.Load().retire()
-	} else if response.Status < 500 {
+	} else if a.isFinal() {
 		r.served(a)
 	}
 }

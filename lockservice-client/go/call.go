@@ -16,8 +16,11 @@ import (
 )
 
 const (
-	// A body gets the time that it needs on a thin line. Copies would only slow it down.
+	// A body gets the time that it needs on a slow link. Copies would only slow it down.
 	bytesASecond = 8_000
+	// A body gets at most this share of the timeout, because two replicas of five may be silent.
+	bodyShare       = 3
+	maxOpenAttempts = 5
 	// The cell remembers an idempotency key for ten minutes.
 	repeatable        = 9 * time.Minute
 	maxAttemptTimeout = 3 * time.Second
@@ -163,9 +166,12 @@ func (k *call) run(ctx context.Context) (*Response, error) {
 			left = left.later
 		case a := <-k.ended:
 			timer.Stop()
-			if k.isFinal(a) {
+			if k.hasResult(a) {
 				for _, other := range k.open {
-					other.isNeedless.Store(true)
+					// Attempts at a replica that hangs would use up the connections to the proxy.
+					if other.isNeedless.Store(true); other.isOvertakenAtProxy() {
+						other.cancel()
+					}
 				}
 				if k.withdraw(false); k.sent != nil {
 					*k.sent = a.started
@@ -228,8 +234,7 @@ func (k *call) check() {
 	if !k.isKeepAlive {
 		overdue <<= len(k.open) - 1
 	}
-	if latest.isHTTPAtProxy() {
-		// A proxy may have sent a request over plain HTTP to another replica than the other calls.
+	if latest.isOvertakenAtProxy() {
 		overdue = shorter(overdue, longer(late, 4*d.responseTime())*time.Duration(len(k.open)))
 	}
 	switch lateAfter := d.late(latest); {
@@ -273,7 +278,7 @@ func (k *call) send(at *replica, isProbe bool) {
 	} else if !k.isWrite {
 		a.priority = 1
 	}
-	a.hold = k.Wait + shorter(time.Duration(k.template.ContentLength)*time.Second/bytesASecond, k.timeout/2)
+	a.hold = k.Wait + shorter(time.Duration(k.template.ContentLength)*time.Second/bytesASecond, k.timeout/bodyShare)
 	if k.isPoll && k.Wait > 0 {
 		a.hold += shorter(pollGrace, a.timeout)
 	}
@@ -281,14 +286,11 @@ func (k *call) send(at *replica, isProbe bool) {
 	if k.at != nil {
 		left, k.asks = k.timeout, false
 	}
-	limit := left + time.Second
-	for _, earlier := range k.open {
-		// The first attempt at an address is the first to be answered. Its copies must not use up sockets in an outage.
-		if earlier.replica == at {
-			limit = shorter(limit, a.hold+2*k.cell.detector.overdue(a))
-		}
+	if len(k.open) >= maxOpenAttempts {
+		// The oldest attempt is the first to get its response on a slow link.
+		k.open[1].abandon()
 	}
-	ctx, cancel := context.WithTimeout(k.allowed, limit)
+	ctx, cancel := context.WithTimeout(k.allowed, left+time.Second)
 	request := k.template.Clone(ctx)
 	// A replica without a leader must say so before the call ends.
 	serverMs := longer(time.Millisecond, shorter(shorter(left, k.timeout)*3/4, time.Minute)).Milliseconds()
@@ -306,8 +308,8 @@ func (k *call) send(at *replica, isProbe bool) {
 	}()
 }
 
-// isFinal says whether the attempt has the result of the call. After a failure, it plans the next attempt.
-func (k *call) isFinal(a *attempt) bool {
+// hasResult says whether the attempt has the result of the call. After a failure, it plans the next attempt.
+func (k *call) hasResult(a *attempt) bool {
 	isLatest := a == k.open[len(k.open)-1]
 	for i, each := range k.open {
 		if each == a {
@@ -336,7 +338,7 @@ func (k *call) isFinal(a *attempt) bool {
 	case a.isRefusedAs("overloaded") || a.isRefusedAs("rate-limited"):
 		seconds, _ := strconv.Atoi(a.response.Header.Get("Retry-After"))
 		pause = time.Duration(seconds) * time.Second
-	case a.response.Status >= 500 && a.response.Status != http.StatusInsufficientStorage:
+	case !a.isFinal():
 		k.mayBeDone = k.mayBeDone || k.isWrite
 	default:
 		k.cell.served(a)
@@ -373,7 +375,7 @@ func (k *call) stop(ended *attempt) {
 
 func (k *call) backOff(failed *attempt, pause time.Duration) {
 	if beyondFirstRound := k.failures - len(k.cell.inOrder()); beyondFirstRound >= 0 {
-		pause = longer(pause, k.cell.own.pause(backoff(beyondFirstRound)))
+		pause = longer(pause, k.cell.own.pause(k.cell.outagePause(beyondFirstRound)))
 	}
 	now := since(k.started)
 	left := shorter(k.left(), k.end-now)

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/bits"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -100,6 +101,8 @@ type cell struct {
 	wasAccepted atomic.Bool
 	// The last answer to any call but a keep-alive, and the last that needed a leader.
 	lastCall, lastProgress instant
+	// outage is when a call first failed at every replica. It is unset if the cell has sent a final response since.
+	outage instant
 	lastToken              atomic.Pointer[string]
 	lastTLS                atomic.Pointer[tls.Config]
 }
@@ -127,6 +130,7 @@ func (c *cell) served(a *attempt) {
 		c.lastCall.stamp()
 		c.rejections.Store(0)
 	}
+	c.outage.unset()
 	c.detector.responded(a)
 }
 
@@ -151,6 +155,17 @@ func (c *cell) leave(next *replica, follows func(waiting *attempt) bool) {
 
 func (c *cell) inOrder() []*replica {
 	return c.members.from(c.current.Load())
+}
+
+// outagePause is the pause of a call that has failed at every replica. It grows with the failures of the call, and
+// with the age of the outage.
+func (c *cell) outagePause(failures int) time.Duration {
+	if start := c.outage.get(); start.IsZero() {
+		c.outage.stamp()
+	} else if doublings := bits.Len64(uint64(since(start)/firstPause)) - 1; doublings > failures {
+		failures = doublings
+	}
+	return backoff(failures)
 }
 
 // overloadPause doubles with each rejection in a row of any call.

@@ -10,8 +10,11 @@ import (
 type instant struct{ at atomic.Pointer[time.Time] }
 
 func (i *instant) stamp() {
-	now := time.Now()
-	i.at.Store(&now)
+	i.set(time.Now())
+}
+
+func (i *instant) set(at time.Time) {
+	i.at.Store(&at)
 }
 
 func (i *instant) unset() {
@@ -46,9 +49,11 @@ func longer(a, b time.Duration) time.Duration {
 	return -shorter(-a, -b)
 }
 
+const firstPause = 25 * time.Millisecond
+
 // backoff is the pause after so many failures in a row. It varies, so that clients do not return all at once.
 func backoff(failures int) time.Duration {
-	return doubled(25*time.Millisecond, 2*time.Second, failures)
+	return doubled(firstPause, 2*time.Second, failures)
 }
 
 func doubled(first, limit time.Duration, times int) time.Duration {

@@ -23,8 +23,8 @@ type replica struct {
 	channels  *channels
 	transport *http.Transport
 	dials     turns
-	// heard is when it has last served a call other than a stale read.
-	heard instant
+	// heard is when it has last served a call other than a stale read, and servedStart when that attempt began.
+	heard, servedStart instant
 	// rank is its place in this client's own order of the voters. seemedFar counts the latest measurements in a row.
 	rank      uint32
 	seemedFar atomic.Int32
@@ -47,6 +47,7 @@ func newReplica(c *cell, address string) *replica {
 func (r *replica) served(a *attempt) {
 	if !a.isStale {
 		r.heard.stamp()
+		r.servedStart.set(a.started)
 		r.channels.confirm(a.channel.Load())
 	}
 }

@@ -22,6 +22,8 @@ class Attempt {
     isRejected = false;
     /** The code of the replica's refusal. */
     code = '';
+    /** Whether a retry would not change the response. */
+    isFinal = false;
     /** The time since the last part of its reply, or of a long reply before it on the channel. */
     sinceProgress = () => Infinity;
     /** @type {import('./channel.js').Channel | undefined} */
@@ -42,7 +44,10 @@ class Attempt {
 
     /** Ends an attempt whose call has moved, so that the replica need not wait for it to shut down. */
     cancelIfDraining() {
-        if (!this.channel?.isDraining) return;
+        if (this.channel?.isDraining) this.abandon();
+    }
+
+    abandon() {
         this.isTimedOut = true;
         this.withdraw(true);
     }

@@ -3,15 +3,20 @@
 
 const { randomUUID } = require('node:crypto');
 const { Attempt } = require('./attempt.js');
-const { backoffMs, pause, stopwatch } = require('./clock.js');
+const { pause, stopwatch } = require('./clock.js');
 const { LATE_MS, MIN_RECONNECT_MS } = require('./detector.js');
 const { LockServiceError, OutcomeUnknownError, hasCode, unavailable } = require('./errors.js');
 
 /** @typedef {import('./index.d.ts').Reply} Reply */
 /** @typedef {import('./replica.js').Replica} Replica */
 
-/** A body gets the time that it needs on a thin line. Copies would only slow it down. */
+/** A body gets the time that it needs on a slow link. Copies would only slow it down. */
 const BYTES_A_MS = 8;
+
+/** A body gets at most this share of the timeout, because two replicas of five may be silent. */
+const BODY_SHARE = 3;
+
+const MAX_OPEN_ATTEMPTS = 5;
 
 /** The cell remembers an idempotency key for ten minutes. */
 const REPEATABLE_MS = 540_000;
@@ -132,7 +137,8 @@ class Call {
                 const result = this.#judge(attempt, outcome);
                 if (!result) continue;
                 for (const needless of this.#open) {
-                    needless.withdraw();
+                    // Attempts at a replica that hangs would use up the connections to the proxy.
+                    needless.withdraw(this.#cell.detector.isOvertakenAtProxy(needless));
                     if (!needless.isSent) needless.replica.leaveQueue();
                 }
                 if (result instanceof Error) throw result;
@@ -170,8 +176,7 @@ class Call {
         for (const each of open) if (each.delayMs() >= detector.overdueMs(each)) own.missed(each.replica.address);
         const lateMs = detector.lateMs(latest);
         let overdueMs = detector.overdueMs(latest) * 2 ** (latest.isKeepAlive ? 0 : open.length - 1);
-        if (detector.isHttpAtProxy(latest)) {
-            // A proxy may have sent a request over plain HTTP to another replica than the other calls.
+        if (detector.isOvertakenAtProxy(latest)) {
             overdueMs = Math.min(overdueMs, Math.max(LATE_MS, 4 * detector.roundTripMs) * open.length);
         }
         if (delayMs < lateMs) this.#dueMs = this.#nowMs() + lateMs - delayMs;
@@ -197,7 +202,7 @@ class Call {
         if (this.#options.isPoll && this.#open.length > 0) this.#options.waitMs = 0;
         const { waitMs, timeoutMs, isPoll, isKeepAlive = false, ack, at } = this.#options;
         const graceMs = isPoll && waitMs > 0 ? Math.min(POLL_GRACE_MS, this.#attemptTimeoutMs) : 0;
-        const holdMs = waitMs + graceMs + Math.min(this.#request.body.length / BYTES_A_MS, timeoutMs / 2);
+        const holdMs = waitMs + graceMs + Math.min(this.#request.body.length / BYTES_A_MS, timeoutMs / BODY_SHARE);
         const isStale = this.#request.path.includes('consistency=stale');
         const attempt = new Attempt(replica, isProbe);
         Object.assign(attempt, { waitMs, holdMs, timeoutMs: this.#attemptTimeoutMs, isKeepAlive, isStale });
@@ -209,10 +214,8 @@ class Call {
         if (isKeepAlive) what.body = Buffer.from(JSON.stringify({ ack, waitMs }));
         else if (isPoll) what.path += `&waitMs=${waitMs}`;
         const leftMs = at ? timeoutMs : this.#deadlineMs - this.#nowMs();
-        // The first attempt at an address is the first to be answered. Its copies must not use up sockets in an outage.
-        const isCopy = this.#open.some((each) => each.replica === replica);
-        const copyMs = holdMs + 2 * this.#cell.detector.overdueMs(attempt);
-        const limitMs = Math.min(leftMs + 1_000, isCopy ? copyMs : Infinity);
+        // The oldest attempt is the first to get its response on a slow link.
+        if (this.#open.length >= MAX_OPEN_ATTEMPTS) this.#open[1].abandon();
         // A replica without a leader must say so before the call ends.
         const serverMs = Math.min(60_000, Math.floor(Math.min(leftMs, timeoutMs) * 0.75));
         what.headers['lockservice-timeout-ms'] = String(Math.max(1, serverMs));
@@ -222,7 +225,7 @@ class Call {
             this.#outcomes.push([attempt, outcome]);
             this.#woken.abort(attempt);
         };
-        replica.send(attempt, what, limitMs).then(end, (cause) => {
+        replica.send(attempt, what, leftMs + 1_000).then(end, (cause) => {
             end(new Error(`${replica.address.origin}: ${cause.message || cause.code}`, { cause }));
         });
     }
@@ -246,7 +249,7 @@ class Call {
             return this.#failed(attempt, 0, true);
         } else if (hasCode(refusal, 'overloaded', 'rate-limited')) {
             return this.#failed(attempt, 1_000 * Number(headers['retry-after'] ?? 0));
-        } else if (status >= 500 && status !== 507) {
+        } else if (!attempt.isFinal) {
             this.#mayBeDone ||= this.#isWrite;
             return this.#failed(attempt, 0);
         }
@@ -280,7 +283,7 @@ class Call {
         if (isRejected && beyondFirstRound >= 0 && !cell.wasAccepted) return this.#stop(failed);
         // The latest attempt decides about the next step.
         if (this.#retry || this.#open.some((each) => each.sentMs > failed.sentMs)) return;
-        if (beyondFirstRound >= 0) pauseMs = Math.max(pauseMs, cell.own.pauseMs(backoffMs(beyondFirstRound)));
+        if (beyondFirstRound >= 0) pauseMs = Math.max(pauseMs, cell.own.pauseMs(cell.outagePauseMs(beyondFirstRound)));
         const spareMs = this.#hasMadeLastAttempt
             ? Infinity
             : leftMs - Math.min(cell.detector.lateMs(failed), leftMs / 2);

@@ -2,7 +2,7 @@
 // The cell, as the rest of the client sees it.
 
 const { Call } = require('./call.js');
-const { anyOf, backoffMs, sharedController, stopwatch } = require('./clock.js');
+const { FIRST_PAUSE_MS, anyOf, backoffMs, sharedController, stopwatch } = require('./clock.js');
 const { FailureDetector } = require('./detector.js');
 const { discover, keepReturning, leaveDraining } = require('./discovery.js');
 const { closed, hasCode } = require('./errors.js');
@@ -67,6 +67,8 @@ class Cell {
     running = new Set();
     /** The calls for which the cell was too busy since it last served one. */
     #rejections = 0;
+    /** The time since a call first failed at every replica, unless the cell has sent a final response since. @type {(() => number) | undefined} */
+    #outageMs;
     /** The time since the answer to any call but a keep-alive, and the last that needed a leader. */
     sinceCallMs = stopwatch();
     sinceProgressMs = stopwatch();
@@ -129,6 +131,7 @@ class Cell {
         if (!this.wasAccepted) (this.settings.discoverReplicas ? discover : keepReturning)(this, this.#owner);
         this.wasAccepted = true;
         if (!attempt.isKeepAlive) [this.sinceCallMs, this.#rejections] = [stopwatch(), 0];
+        this.#outageMs = undefined;
         this.detector.responded(attempt);
     }
 
@@ -140,6 +143,12 @@ class Cell {
     leave(next, follows) {
         this.current = next;
         this.running.forEach((each) => each.follow(next, follows));
+    }
+
+    /** The pause of a call that has failed at every replica. It grows with its failures, and with the age of the outage. @param {number} failures */
+    outagePauseMs(failures) {
+        this.#outageMs ??= stopwatch();
+        return backoffMs(Math.max(failures, Math.floor(Math.log2(this.#outageMs() / FIRST_PAUSE_MS))));
     }
 
     /** Doubles with each rejection in a row of any call. */

@@ -12,8 +12,10 @@ function stopwatch() {
     return () => Math.max(performance.now() - monotonic, Date.now() - wall);
 }
 
+const FIRST_PAUSE_MS = 25;
+
 /** The pause after so many failures. It is random, so that clients do not return all at once. @param {number} failures */
-const backoffMs = (failures, firstMs = 25, maxMs = 2_000) =>
+const backoffMs = (failures, firstMs = FIRST_PAUSE_MS, maxMs = 2_000) =>
     (0.5 + Math.random() / 2) * Math.min(maxMs, firstMs * 2 ** failures);
 
 /** The pause after a broken poll, because all clients of a replica lose it at the same moment. */
@@ -68,4 +70,4 @@ function pause(ms, signals, isBackground = false) {
     });
 }
 
-module.exports = { anyOf, backoffMs, bothOf, pause, sharedController, spreadMs, stopwatch };
+module.exports = { FIRST_PAUSE_MS, anyOf, backoffMs, bothOf, pause, sharedController, spreadMs, stopwatch };

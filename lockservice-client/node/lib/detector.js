@@ -62,6 +62,11 @@ class FailureDetector {
         return !channel && isSent && !this.#cell.members.lists(replica);
     }
 
+    /** Whether a later request was served by a proxy that may have chosen another replica for it. @param {Attempt} attempt */
+    isOvertakenAtProxy(attempt) {
+        return this.isHttpAtProxy(attempt) && attempt.sentMs < attempt.replica.servedSentMs;
+    }
+
     /** The client leaves the address of this attempt if a later attempt on another connection succeeds first. @param {Attempt} attempt */
     suspect({ replica, sentMs }) {
         if (!this.#suspects.has(replica)) this.#suspects.set(replica, sentMs);

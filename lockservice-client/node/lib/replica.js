@@ -30,6 +30,8 @@ class Replica {
     #channels;
     /** The time since it has served a call other than a stale read. */
     silenceMs = () => Infinity;
+    /** When the attempt of that call was sent. */
+    servedSentMs = -Infinity;
     /** Its place in this client's own order of equally near voters. */
     rank = Math.random();
     /** How many of the latest measurements in a row have found it far. */
@@ -69,19 +71,17 @@ class Replica {
      * @param {import('./attempt.js').Attempt} attempt @param {import('./channel.js').Request} request @param {number} limitMs
      */
     async send(attempt, request, limitMs) {
-        const timer = setTimeout(() => {
-            attempt.isTimedOut = true;
-            attempt.withdraw(true);
-        }, limitMs).unref();
+        const timer = setTimeout(() => attempt.abandon(), limitMs).unref();
         if (this.#own.id) request.headers[CELL_ID] ??= this.#own.id;
         const reply = parsed(await this.#exchange(attempt, request).finally(() => clearTimeout(timer)));
         attempt.code = reply.status >= 400 ? reply.json.code : '';
+        attempt.isFinal = (reply.status < 500 && attempt.code !== 'rate-limited') || reply.status === 507;
         const named = String(reply.headers[CELL_ID] ?? '');
         const refusesId = attempt.code === 'wrong-cell-id';
         const isOwn = this.#own.accepts(this.address, named, reply.status, refusesId);
         // A new connection may lead to the own cell, and it has the renewed credentials.
         if (!isOwn || reply.status === 401) attempt.channel?.retire();
-        else if (reply.status < 500 && !attempt.isStale) this.#served(attempt);
+        else if (attempt.isFinal && !attempt.isStale) this.#served(attempt);
         if (isOwn) return reply;
         // An attempt from before the client knew an id has run there.
         attempt.isSent = !refusesId;
@@ -90,7 +90,7 @@ class Replica {
 
     /** @param {import('./attempt.js').Attempt} attempt */
     #served(attempt) {
-        this.silenceMs = stopwatch();
+        [this.silenceMs, this.servedSentMs] = [stopwatch(), attempt.sentMs];
         this.#channels?.confirm(attempt.channel);
     }
 

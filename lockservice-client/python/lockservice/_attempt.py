@@ -32,9 +32,10 @@ class Reply(NamedTuple):
     headers: Message
     body: bytes
 
-    def is_service(self) -> bool:
-        """Whether a replica has done what it was asked, or has refused that for the cell's own reasons."""
-        return self.status < 500 and self.status not in (401, 421) and "Lockservice-Replica" in self.headers
+    def is_final(self) -> bool:
+        """Whether a replica has sent a response that a retry would not change."""
+        has_final_status = (self.status < 500 and self.status not in (401, 421, 429)) or self.status == 507
+        return (has_final_status or b'"quota-exceeded"' in self.body) and "Lockservice-Replica" in self.headers
 
 
 # None says that the request has not run, and that plain HTTP must carry it.
@@ -69,8 +70,10 @@ class Attempt:
     code: str = ""
     # The one that carries it, if any.
     channel: object = None
-    # Runs when its call has moved to another connection.
-    on_moved: Callable[[], None] = lambda: None
+    # Whether the replica of that channel shuts down.
+    is_draining: Callable[[], bool] = lambda: False
+    # Wakes the thread that waits for its response.
+    on_abandon: Callable[[], None] = lambda: None
     # The time since the last part of its reply, or of a long reply before it on the channel.
     since_progress: Callable[[], float] = lambda: math.inf
 
@@ -98,6 +101,11 @@ class Attempt:
         """A call first withdraws its attempts, and then looks which were sent. So this order leaves no gap."""
         self.is_sent = True
         return self.is_wanted and not self.is_call_over()
+
+    def abandon(self) -> None:
+        """Lets the attempt time out now. Any thread may call this."""
+        self.is_wanted, self.limit = False, 0
+        self.on_abandon()
 
     def end(self, outcome: Outcome) -> None:
         self.on_end(self, outcome)

@@ -14,15 +14,20 @@ from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
 from ._attempt import Attempt, NotSent, Outcome, Reply
-from ._clock import LATE_SECONDS, LOOK_SECONDS, Stopwatch, backoff
+from ._clock import LATE_SECONDS, LOOK_SECONDS, Stopwatch
 from ._detector import MIN_RECONNECT_SECONDS
 from ._errors import Error, OutcomeUnknown, Unavailable, refusal
 from ._process import start_thread
 from ._replica import Replica
 from ._replicas import Follows, Replicas, Response, log
 
-# A body gets the time that it needs on a thin line. Copies would only slow it down.
+# A body gets the time that it needs on a slow link. Copies would only slow it down.
 _BYTES_A_SECOND = 8_000
+
+# A body gets at most this share of the timeout, because two replicas of five may be silent.
+_BODY_SHARE = 3
+
+_MAX_OPEN_ATTEMPTS = 5
 
 # The cell remembers an idempotency key for ten minutes.
 _REPEATABLE_SECONDS = 540
@@ -163,7 +168,9 @@ class Call:
                     # The wait of the program's own request begins again.
                     self._deadline = min(self._deadline + min(moved.started.elapsed(), self._wait), _REPEATABLE_SECONDS)
                 self._send(successor)
-                moved.on_moved()
+                # A replica that shuts down need not wait for a call that has moved.
+                if moved.is_draining():
+                    self._abandon(moved)
 
         if any(follows(*each) for each in self._open.copy().items()):
             self._steps.put(step)
@@ -201,8 +208,7 @@ class Call:
                 self._replicas.own.missed(replica.address)
         late = self._detector.late(latest)
         overdue = self._detector.overdue(latest) * 2 ** (0 if latest.is_keep_alive else len(self._open) - 1)
-        if latest.is_by_http and at.address not in self._replicas.members.listed:
-            # A proxy may have sent a request over plain HTTP to another replica than the other calls.
+        if self._replicas.is_overtaken_at_proxy(latest, at):
             overdue = min(overdue, max(LATE_SECONDS, 4 * self._detector.round_trip) * len(self._open))
         self._due = self._now() + min(max(delay / 4, _CHECK_SECONDS), _MAX_CHECK_SECONDS)
         # The longer a call has waited while others were served, the less a short silence means.
@@ -227,9 +233,9 @@ class Call:
             self._wait = 0
         attempt = self._attempt_at(replica)
         attempt.is_probe, attempt.priority = is_probe, 2 if attempt.is_keep_alive else int(not self._is_write)
-        if replica in self._open.values():
-            # The first attempt there is the first to be answered. Its copies must not use up sockets in an outage.
-            attempt.limit = min(attempt.limit, attempt.hold + 2 * self._detector.overdue(attempt))
+        if len(self._open) >= _MAX_OPEN_ATTEMPTS:
+            # The oldest attempt is the first to get its response on a slow link.
+            self._abandon(list(self._open)[1])
         self._due = self._now() + attempt.hold + self._detector.late(attempt)
         self._asks, self._retry, self._open[attempt] = not self._timing.at, None, replica
         self._asked_in_round.add(replica)
@@ -237,13 +243,18 @@ class Call:
         if not replica.send_on_channel(attempt):
             self._by_http(attempt, replica)
 
+    def _abandon(self, attempt: Attempt) -> None:
+        attempt.abandon()
+        self._may_be_done |= self._is_write and attempt.is_sent
+        del self._open[attempt]
+
     def _attempt_at(self, replica: Replica) -> Attempt:
         timing, path, body = self._timing, self._path, self._body
         if timing.is_keep_alive:
             body = json.dumps({"ack": timing.ack, "waitMs": int(self._wait * 1000)}).encode()
         elif timing.is_poll:
             path += f"&waitMs={int(self._wait * 1000)}"
-        hold = self._wait + min(len(body or b"") / _BYTES_A_SECOND, timing.timeout / 2)
+        hold = self._wait + min(len(body or b"") / _BYTES_A_SECOND, timing.timeout / _BODY_SHARE)
         hold += min(_POLL_GRACE_SECONDS, self._attempt_timeout) if timing.is_poll and self._wait else 0
         left = timing.timeout if timing.at else self._deadline - self._now()
         # A replica without a leader must say so before the call ends.
@@ -252,7 +263,7 @@ class Call:
 
         def on_end(attempt: Attempt, outcome: Outcome) -> None:
             # An answer that comes after the end of the call also shows that the replica serves.
-            if isinstance(outcome, Reply) and outcome.is_service() and not attempt.is_stale:
+            if isinstance(outcome, Reply) and outcome.is_final() and not attempt.is_stale:
                 replica.served(attempt)
             self._steps.put(lambda: self._judge(attempt, outcome))
 
@@ -290,6 +301,8 @@ class Call:
 
     def _judge(self, attempt: Attempt, ended: Outcome) -> Response | None:
         """Returns the cell's answer or raises its refusal. After any other outcome, it plans the next attempt."""
+        if attempt not in self._open:
+            return None
         if ended is None:
             self._by_http(attempt, self._open[attempt])
             return None
@@ -341,6 +354,9 @@ class Call:
             if not needless.is_sent:
                 needless.is_wanted = False
                 replica.leave_queue()
+            elif self._replicas.is_overtaken_at_proxy(needless, replica):
+                # Attempts at a replica that hangs would use up the connections to the proxy.
+                needless.abandon()
 
     def _refused(self, attempt: Attempt, error: Error, status: int) -> None:
         is_of_one = status in _STATUSES_OF_ONE_ATTEMPT or error.code.startswith(_CODES_OF_ONE_ATTEMPT)
@@ -369,7 +385,7 @@ class Call:
             # Credentials that have worked may be renewed in a moment. Others are wrong.
             if is_rejected and not replicas.was_accepted:
                 self._stop(attempt)
-            pause = max(pause, replicas.own.pause(backoff(beyond_first_round)))
+            pause = max(pause, replicas.own.pause(replicas.outage_pause(beyond_first_round)))
         # The latest attempt decides about the next step.
         if self._retry or any(each.sent_at > attempt.sent_at for each in self._open):
             return

@@ -128,15 +128,9 @@ class Channel:
                 self._sent_bytes += len(text)
             self._pending[number] = _Pending(attempt)
             attempt.channel, attempt.since_progress = self, self._since_progress
-            attempt.on_moved = partial(self._cancel_if_draining, number)
+            attempt.is_draining, attempt.on_abandon = lambda: self._is_draining, partial(self.post, self.sweep)
             self._socket.send(text)
             self._settling.add(self._settle)
-
-    def _cancel_if_draining(self, number: int) -> None:
-        """Ends an attempt whose call has moved, so that the replica need not wait for it. Any thread may call this."""
-        if self._is_draining and (pending := self._pending.get(number)):
-            pending.attempt.limit = 0
-            self.post(self.sweep)
 
     def _since_progress(self) -> float:
         return self._silence.elapsed() if self._is_in_reply or self._socket.is_in_message() else math.inf

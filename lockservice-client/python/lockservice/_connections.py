@@ -8,6 +8,7 @@ import socket
 from collections import deque
 from collections.abc import Generator
 from contextlib import suppress
+from functools import partial
 
 from ._attempt import IDLE_SECONDS, Attempt, NotSent, Reply
 from ._clock import Stopwatch
@@ -47,6 +48,7 @@ class Connections:
             # A replica can refuse a large body before all of it is sent. Its reply says why.
             with suppress(BrokenPipeError, ConnectionResetError):
                 connection.request(method, path, body, headers)
+            attempt.on_abandon = partial(_shut_down, line)
             if is_quick and not _is_readable(line, attempt.brief):
                 line.settimeout(attempt.left())
                 yield
@@ -64,14 +66,16 @@ class Connections:
                     raise http.client.IncompleteRead(bytes(content), reply.length)
         except BaseException as error:
             connection.close()
-            if not isinstance(error, socket.timeout):
+            if attempt.limit and not isinstance(error, socket.timeout):
                 # The idle ones are probably broken too, and each would cost an attempt.
                 self.close_idle()
             raise
+        # The callback is removed before the limit is read, so that no connection is kept and then shut down.
+        attempt.on_abandon = lambda: None
         if reply.status == 401:
             # The certificate of the connections may have ended. A new one reads the renewed files.
             self.close_idle()
-        if reply.will_close or reply.status == 401:
+        if reply.will_close or reply.status == 401 or not attempt.limit:
             connection.close()
         else:
             self._keep(connection)
@@ -112,6 +116,11 @@ class Connections:
     def close(self) -> None:
         self._is_closed = True
         self.close_idle()
+
+
+def _shut_down(line: socket.socket) -> None:
+    with suppress(OSError):
+        line.shutdown(socket.SHUT_RDWR)
 
 
 def _is_readable(line: socket.socket, timeout: float) -> bool:

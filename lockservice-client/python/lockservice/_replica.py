@@ -29,8 +29,9 @@ class Replica:
         self.address = address
         self.dialer = Dialer(address, identity)
         self.connections = Connections(self.dialer)
-        # The time since it has served a call other than a stale read.
+        # The time since it has served a call other than a stale read, and when that attempt was sent.
         self.silence: Callable[[], float] = lambda: math.inf
+        self.served_sent_at = -math.inf
         self._uses_channel = uses_channel
         self._channels = PerProcess(partial(Channels, self.dialer, timeout, partial(on_drain, self)))
 
@@ -58,7 +59,7 @@ class Replica:
             channels.loop.post(channels.leave_queue)
 
     def served(self, attempt: Attempt) -> None:
-        self.silence = Stopwatch().elapsed
+        self.silence, self.served_sent_at = Stopwatch().elapsed, attempt.sent_at
         if (channels := self._channels.existing()) and channels.needs_confirmation:
             channels.loop.post(partial(channels.confirm, attempt.channel))
 

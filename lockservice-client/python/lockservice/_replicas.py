@@ -11,7 +11,7 @@ from typing import Any
 
 from ._attempt import Attempt, NotSent, Reply, Request
 from ._channel import Channel
-from ._clock import Stopwatch, backoff
+from ._clock import FIRST_PAUSE_SECONDS, Stopwatch, backoff
 from ._detector import FailureDetector
 from ._errors import refusal
 from ._members import Members
@@ -61,6 +61,8 @@ class Replicas:
         self.running: set[Callable[[Replica, Follows], None]] = set()
         # The calls for which the cell was too busy since it last served one.
         self._rejections = 0
+        # The time since a call first failed at every replica, unless the cell has sent a final response since.
+        self._outage: Stopwatch | None = None
         # The last answer to any call but a keep-alive, and the last that needed a leader.
         self.last_call = self.last_progress = Stopwatch()
         self.was_accepted = False
@@ -97,7 +99,7 @@ class Replicas:
 
     def served(self, replica: Replica, attempt: Attempt) -> None:
         """Takes note of a final response. Even an overloaded cell serves keep-alives."""
-        self.was_accepted = True
+        self.was_accepted, self._outage = True, None
         if not attempt.is_keep_alive:
             self.last_call, self._rejections = Stopwatch(), 0
         # The channel carries most calls, so no further HTTP request may come to do this.
@@ -117,6 +119,15 @@ class Replicas:
 
     def probe(self, late: Attempt, replica: Replica, waited: float) -> Replica | None:
         return self.detector.probe(late, replica, waited, self.in_order(), self.members.listed)
+
+    def is_overtaken_at_proxy(self, attempt: Attempt, at: Replica) -> bool:
+        """Whether a later request was served by a proxy that may have chosen another replica for it."""
+        return attempt.is_by_http and at.address not in self.members.listed and attempt.sent_at < at.served_sent_at
+
+    def outage_pause(self, failures: int) -> float:
+        """The pause of a call that has failed at every replica. It grows with its failures and the outage's age."""
+        outage = self._outage = self._outage or Stopwatch()
+        return backoff(max(failures, int(outage.elapsed() / FIRST_PAUSE_SECONDS).bit_length() - 1))
 
     def overload_pause(self) -> float:
         """Doubles with each rejection in a row of any call."""

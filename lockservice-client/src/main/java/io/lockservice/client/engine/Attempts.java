@@ -230,10 +230,7 @@ public final class Attempts {
         if (beyondFirstRound > 0 && open.isEmpty()) {
             failover.retries().metOutage(lastFailure);
         }
-        // An operation that starts during an outage does not begin with the shortest pause again.
-        int doublings =
-                Long.SIZE - Long.numberOfLeadingZeros(failover.endpoints().outageMs() / Failover.FIRST_PAUSE_MS);
-        long pauseMs = pauses.delayMs(beyondFirstRound > 0 ? Math.max(beyondFirstRound, doublings) : 0);
+        long pauseMs = pauses.delayMs(beyondFirstRound > 0 ? Math.max(beyondFirstRound, failover.outageFailures()) : 0);
         pauseMs = Math.max(atLeastMs, failover.cell().pauseMs(pauseMs));
         if (leftMs() <= LAST_MOMENT_MS || operation.timing().once() || isRefusedByAll()) {
             endWith(this::giveUp);

@@ -24,7 +24,6 @@ final class Endpoints {
     private final Map<Address, Long> failing = new HashMap<>();
 
     private Address current;
-    private long outageNanos;
 
     Endpoints(Loop loop, List<Address> seeds) {
         this.loop = loop;
@@ -49,11 +48,6 @@ final class Endpoints {
         return Collections.min(inTurn, order.thenComparingLong(each -> failing.getOrDefault(each, Long.MIN_VALUE)));
     }
 
-    /** For how long all addresses have been failing; 0 if any address is not failing. */
-    long outageMs() {
-        return hasOtherThan(failing.keySet()) ? 0 : Loop.ceilMs(loop.elapsedNanos() - outageNanos);
-    }
-
     boolean hasOtherThan(Set<Address> asked) {
         return !asked.containsAll(addresses);
     }
@@ -67,8 +61,8 @@ final class Endpoints {
     }
 
     void failed(Address address) {
-        if (knows(address) && failing.put(address, loop.elapsedNanos()) == null) {
-            outageNanos = loop.elapsedNanos();
+        if (knows(address)) {
+            failing.put(address, loop.elapsedNanos());
         }
     }
 

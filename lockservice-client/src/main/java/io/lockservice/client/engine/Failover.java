@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * up at the operation's deadline. Confined to the loop.
  */
 public final class Failover {
-    static final long FIRST_PAUSE_MS = 25;
+    private static final long FIRST_PAUSE_MS = 25;
     private static final long FIRST_OVERLOAD_PAUSE_MS = 1_000;
     private static final long MAX_OVERLOAD_PAUSE_MS = 5_000;
     private static final long MAX_SERVER_WAIT_MS = 60_000;
@@ -65,6 +65,10 @@ public final class Failover {
     private long servedNanos;
 
     private int rejections;
+
+    /** When a call first failed at every replica. Null if the cell has sent a final response since. */
+    private @Nullable Long outageNanos;
+
     private boolean closed;
 
     /**
@@ -287,11 +291,18 @@ public final class Failover {
             servedNanos = loop.elapsedNanos();
             rejections = 0;
         }
+        outageNanos = null;
         detector.responded(attempt, response.isWhole());
     }
 
     boolean hasServedSince(long nanos) {
         return servedNanos - nanos > 0;
+    }
+
+    /** A call has failed at every replica. Returns the minimum number of failures for its back-off, which grows with the age of the outage. */
+    int outageFailures() {
+        outageNanos = outageNanos == null ? loop.elapsedNanos() : outageNanos;
+        return Long.SIZE - Long.numberOfLeadingZeros(Loop.ceilMs(loop.elapsedNanos() - outageNanos) / FIRST_PAUSE_MS);
     }
 
     /** The cell was too busy for a call. Returns the pause, which doubles with each rejection in a row of any call. */

@@ -1,5 +1,6 @@
 package io.lockservice.client.languages;
 
+import java.net.Socket;
 import static io.lockservice.process.Capability.LINUX;
 import static io.lockservice.process.Waiting.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -174,7 +175,29 @@ class ConnectionsTest {
 
     @Test
     void rejectedCallsBackOffUntilTheirDeadline() throws Exception {
-        byte[] rejection = "{\"status\":503,\"code\":\"overloaded\",\"detail\":\"busy\"}".getBytes(UTF_8);
+        whileAllCallsGet("overloaded", Duration.ofSeconds(10), driver -> {
+            for (int i = 0; i < 20; i++) {
+                driver.send("get", "/v1/whoami");
+            }
+            assertEquals("error unavailable", driver.awaitResult("get", 19));
+            // Three pauses of at least 2.5 s fit, and the last attempt. The first few pauses are shorter.
+            assertTrue(further(driver) <= 20 * 4 + 5, driver::toString);
+        });
+    }
+
+    @Test
+    void aCallThatStartsDuringAnOutageDoesNotBeginWithTheShortestPause() throws Exception {
+        whileAllCallsGet("no-leader", Duration.ofSeconds(4), driver -> {
+            assertEquals("error unavailable", driver.ask("get", "/v1/whoami"));
+            int earlier = further(driver);
+            assertEquals("error unavailable", driver.ask("get", "/v1/whoami"));
+            // Four pauses of at least 0.8 s fit, and the last attempt.
+            assertTrue(further(driver) - earlier <= 5, driver::toString);
+        });
+    }
+
+    private static void whileAllCallsGet(String code, Duration timeout, Drivers.Step step) throws Exception {
+        byte[] rejection = ("{\"status\":503,\"code\":\"" + code + "\",\"detail\":\"not now\"}").getBytes(UTF_8);
         HttpServer replica = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100);
         replica.createContext("/", exchange -> {
             try (exchange) {
@@ -187,18 +210,35 @@ class ConnectionsTest {
         replica.start();
         Map<String, String> variables = Map.of(
                 "LOCKSERVICE_CELL", "http://127.0.0.1:" + replica.getAddress().getPort(), "DRIVER_HTTP", "1");
-        try (Drivers drivers =
-                new Drivers(Language.SMALL, new Driver.Settings(LONG, Duration.ofSeconds(10), variables))) {
-            drivers.each(driver -> {
-                for (int i = 0; i < 20; i++) {
-                    driver.send("get", "/v1/whoami");
-                }
-                assertEquals("error unavailable", driver.awaitResult("get", 19));
-                // Three pauses of at least 2.5 s fit, and the last attempt. The first few pauses are shorter.
-                assertTrue(further(driver) <= 20 * 4 + 5, driver::toString);
-            });
+        try (Drivers drivers = new Drivers(Language.SMALL, new Driver.Settings(LONG, timeout, variables))) {
+            drivers.each(step);
         } finally {
             replica.stop(0);
+        }
+    }
+
+    /** The sixth attempt replaces the second. The first stays open, because its response arrives first on a slow link. */
+    @ParameterizedTest
+    @FieldSource(SMALL)
+    void aCallKeepsItsFirstAttemptAndFewOthersOpen(Language language) throws Exception {
+        List<Socket> attempts = new ArrayList<>();
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                Driver driver = new Driver(
+                        language,
+                        language.sources(),
+                        settings("http://127.0.0.1:" + silent.getLocalPort(), LONG, false))) {
+            driver.send("get", "/v1/whoami");
+            while (attempts.size() < 6) {
+                attempts.add(silent.accept());
+            }
+            attempts.get(1).getInputStream().readAllBytes();
+            String response = "HTTP/1.1 200 OK\r\nLockservice-Replica: 1\r\nContent-Length: 5\r\n\r\nfirst";
+            attempts.get(0).getOutputStream().write(response.getBytes(UTF_8));
+            assertEquals("first", driver.awaitResult("get", 0));
+        } finally {
+            for (Socket each : attempts) {
+                each.close();
+            }
         }
     }
 
