@@ -34,9 +34,11 @@
     <module>lockservice-server</module>
     <module>lockservice-client/api</module>
     <module>lockservice-client</module>
+    <module>lockservice-client/lockctl</module>
     <module>lockservice-client/spring-boot-starter</module>
     <module>lockservice-client/shaded</module>
     <module>lockservice-client/testkit</module>
+    <module>lockservice-client/system-tests</module>
   </modules>
 
   <properties>
@@ -45,8 +47,6 @@
     <!-- The tags of the tests that only .ci/full runs. Each is the name of a part there. -->
     <tests.parts>clients | console | day | examples | hosts | mutants | power | programs | releases | rough | slow | zookeeper</tests.parts>
     <tests.left.out>long | manual | ${tests.parts}</tests.left.out>
-    <!-- A module that sets this to false compiles the shared fixtures with its tests. A test jar would be missing in a build without tests. -->
-    <fixtures.skip>true</fixtures.skip>
     <!-- A build without tests also leaves out the Javadoc. -->
     <maven.test.skip>false</maven.test.skip>
     <javadoc.skip>${maven.test.skip}</javadoc.skip>
@@ -135,6 +135,24 @@
         <artifactId>lockservice-server</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.lockservice</groupId>
+        <artifactId>lockservice-lockctl</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <!-- The shared test fixtures. See the profile "fixtures". -->
+      <dependency>
+        <groupId>io.lockservice</groupId>
+        <artifactId>lockservice-server</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.lockservice</groupId>
+        <artifactId>lockservice-client</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
       <!-- Newer patches than Vert.x names. The first import that names a library decides. -->
       <dependency>
         <groupId>io.netty</groupId>
@@ -173,6 +191,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.assertj</groupId>
+        <artifactId>assertj-core</artifactId>
+        <version>3.27.7</version>
       </dependency>
       <dependency>
         <groupId>org.awaitility</groupId>
@@ -369,32 +392,6 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
-          <execution>
-            <id>fixtures</id>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <skipAddTestSource>${fixtures.skip}</skipAddTestSource>
-              <sources>
-                <source>${maven.multiModuleProjectDirectory}/lockservice-server/src/fixtures/java</source>
-              </sources>
-            </configuration>
-          </execution>
-          <execution>
-            <id>fixture-resources</id>
-            <goals>
-              <goal>add-test-resource</goal>
-            </goals>
-            <configuration>
-              <skipAddTestResource>${fixtures.skip}</skipAddTestResource>
-              <resources>
-                <resource>
-                  <directory>${maven.multiModuleProjectDirectory}/lockservice-server/src/fixtures/resources</directory>
-                </resource>
-              </resources>
-            </configuration>
-          </execution>
           <!--
             Sets the number of test JVMs, unless -Dforks does. Each gets a core and 3 GiB for itself and its replicas, within a container's
             limits. There are at most four, because Java lets each heap grow to a quarter of the memory.
@@ -538,7 +535,7 @@
             <!-- As a module, the server could not use the internal classes of Vert.x that it needs. -->
             <legacyMode>true</legacyMode>
             <!-- Not for programs. Single types are marked with @hidden instead. OfferedApiTest reads this list. -->
-            <excludePackageNames>*.client.calls:*.client.certs:*.client.cli:*.client.cli.*:*.client.credentials:*.client.engine:*.client.internal:*.client.internal.*:*.client.json:*.client.protocol:*.client.time:*.client.transport.channel:*.spring.boot.*:io.lockservice.spi:io.lockservice.testkit.isolated</excludePackageNames>
+            <excludePackageNames>*.client.calls:*.client.certs:*.client.credentials:*.client.engine:*.client.internal:*.client.internal.*:*.client.json:*.client.protocol:*.client.time:*.client.transport.channel:*.spring.boot.*:io.lockservice.spi:io.lockservice.testkit.isolated</excludePackageNames>
             <quiet>true</quiet>
           </configuration>
         </plugin>
@@ -761,6 +758,60 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- A module compiles its src/fixtures with its tests. Other modules get these fixtures by a dependency of the type test-jar. -->
+      <id>fixtures</id>
+      <activation>
+        <file>
+          <exists>src/fixtures</exists>
+        </file>
+      </activation>
+      <build>
+        <testResources>
+          <testResource>
+            <directory>src/test/resources</directory>
+          </testResource>
+          <testResource>
+            <directory>src/fixtures/resources</directory>
+          </testResource>
+        </testResources>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>fixtures</id>
+                <goals>
+                  <goal>add-test-source</goal>
+                </goals>
+                <configuration>
+                  <sources>
+                    <source>src/fixtures/java</source>
+                  </sources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>fixtures</id>
+                <goals>
+                  <goal>test-jar</goal>
+                </goals>
+                <configuration>
+                  <!-- Maven resolves this jar even in a build without tests, where the jar is empty. -->
+                  <skip>false</skip>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

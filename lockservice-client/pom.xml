@@ -16,8 +16,6 @@
 
   <properties>
     <module.name>io.lockservice.client</module.name>
-    <fixtures.skip>false</fixtures.skip>
-    <runnable.main>io.lockservice.client.cli.Main</runnable.main>
   </properties>
 
   <dependencies>
@@ -131,13 +129,14 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>net.javacrumbs.shedlock</groupId>
-      <artifactId>shedlock-test-support</artifactId>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-server</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.github.siom79.japicmp</groupId>
-      <artifactId>japicmp</artifactId>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -150,75 +149,16 @@
       <artifactId>opentelemetry-api</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only the command line needs it, and its jar brings it along: users of the library are not forced to have it. -->
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- The same is true for this library, which creates certificates. Connections with TLS do not need it. -->
+    <!-- It creates certificates, for the test kit and lockctl. Connections with TLS do not need it. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- And for this one, which fills in the templates of `lockctl render`. -->
-    <dependency>
-      <groupId>com.samskivert</groupId>
-      <artifactId>jmustache</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- And for this one, which compares texts for a dry run of `lockctl import`. -->
-    <dependency>
-      <groupId>io.github.java-diff-utils</groupId>
-      <artifactId>java-diff-utils</artifactId>
       <optional>true</optional>
     </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-shade-plugin</artifactId>
-        <configuration>
-          <finalName>lockctl</finalName>
-          <filters combine.children="append">
-            <!-- Half of the library is its own algorithms, but lockctl uses those of the JDK. -->
-            <filter>
-              <artifact>org.bouncycastle:*</artifact>
-              <excludes>
-                <!-- Only what is in directories below. -->
-                <exclude>org/bouncycastle/crypto/*/**/*</exclude>
-                <exclude>org/bouncycastle/jcajce/provider/**</exclude>
-                <exclude>org/bouncycastle/math/**</exclude>
-                <exclude>org/bouncycastle/pqc/**</exclude>
-                <!-- It names the excluded providers, and Java reads it if one of its own providers is missing. -->
-                <exclude>META-INF/services/java.security.Provider</exclude>
-              </excludes>
-            </filter>
-          </filters>
-          <transformers combine.children="append">
-            <!-- Licences and notices that the jars of the libraries lack. -->
-            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-              <resource>META-INF/lockservice/LICENSE-jmustache.txt</resource>
-              <file>${maven.multiModuleProjectDirectory}/config/licenses/jmustache.txt</file>
-            </transformer>
-            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-              <resource>META-INF/lockservice/LICENSE-netty.txt</resource>
-              <file>${maven.multiModuleProjectDirectory}/config/licenses/netty.txt</file>
-            </transformer>
-            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-              <resource>META-INF/lockservice/LICENSE-vertx.txt</resource>
-              <file>${maven.multiModuleProjectDirectory}/config/licenses/vertx.txt</file>
-            </transformer>
-          </transformers>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
@@ -245,29 +185,6 @@
             <id>install-with-javadoc</id>
             <goals>
               <goal>install</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- What can only be seen of the jar itself is tested after it was made. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
-            <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
-            <junit.jupiter.execution.parallel.config.fixed.parallelism>${forks}</junit.jupiter.execution.parallel.config.fixed.parallelism>
-            <!-- JUnit would start another test, with its cell, whenever one waits. -->
-            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${forks}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
-          </systemPropertyVariables>
-        </configuration>
-        <executions>
-          <execution>
-            <id>jar-tests</id>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
             </goals>
           </execution>
         </executions>

@@ -16,7 +16,6 @@
 
   <properties>
     <module.name>io.lockservice.server</module.name>
-    <fixtures.skip>false</fixtures.skip>
     <runnable.main>io.lockservice.server.Main</runnable.main>
     <released.vertx.version>5.0.12</released.vertx.version>
   </properties>

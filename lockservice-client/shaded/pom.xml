@@ -138,7 +138,7 @@
                   <property name="packed" location="${project.build.directory}/${project.build.finalName}-sources.jar"/>
                   <delete dir="${moved}" file="${packed}"/>
                   <copy todir="${moved}" encoding="UTF-8">
-                    <fileset dir="${maven.multiModuleProjectDirectory}" includes="${shaded.sources}" excludes="**/client/certs/,**/client/cli/"/>
+                    <fileset dir="${maven.multiModuleProjectDirectory}" includes="${shaded.sources}" excludes="**/client/certs/"/>
                     <regexpmapper from="/java/io/lockservice/(.*)" to="io/lockservice/shaded/\1" handledirsep="true"/>
                     <filterchain>
                       <tokenfilter>

@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>io.lockservice.spring.boot</module.name>
-    <fixtures.skip>false</fixtures.skip>
     <starter.package>io.lockservice.spring.boot</starter.package>
     <!-- What this Spring Boot chooses, instead of what the client's adapters are built with. -->
     <micrometer.version>1.16.10</micrometer.version>
@@ -170,6 +169,12 @@
     <dependency>
       <groupId>io.lockservice</groupId>
       <artifactId>lockservice-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-server</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

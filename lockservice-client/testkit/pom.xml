@@ -34,7 +34,7 @@
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- The kit has the contents of their runnable jars as a resource. -->
+    <!-- The kit has the contents of their jars as a resource. -->
     <dependency>
       <groupId>io.lockservice</groupId>
       <artifactId>lockservice-client</artifactId>
@@ -44,6 +44,12 @@
       <groupId>io.lockservice</groupId>
       <artifactId>lockservice-server</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <!-- Only so that lockctl.jar is built first. -->
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-lockctl</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.lockservice</groupId>
@@ -55,7 +61,7 @@
   <build>
     <plugins>
       <!--
-        Merges the two runnable jars for KitLoader. The result is not compressed: the kit's jar compresses it as a whole, which saves a
+        Merges the server and the client for KitLoader. The result is not compressed: the kit's jar compresses it as a whole, which saves a
         third. A fixed time makes two builds give the same jar.
       -->
       <plugin>
@@ -76,13 +82,9 @@
                   <!-- The kit needs no native code. The server's list of libraries would be wrong here. -->
                   <zipfileset src="../../lockservice-server/target/lockservice-server.jar"
                               excludes="**/*.so,**/*.dll,**/*.dylib,io/netty/channel/epoll/,META-INF/sbom/"/>
-                  <!-- The client, and its library for certificates. The server has its other libraries. -->
-                  <zipfileset src="../target/lockctl.jar" excludes="io/lockservice/client/cli/">
-                    <include name="io/lockservice/client/"/>
-                    <include name="META-INF/services/io.lockservice.*"/>
-                    <include name="**/org/bouncycastle/"/>
-                    <include name="META-INF/LICENSE.md"/>
-                  </zipfileset>
+                  <zipfileset src="../target/lockservice-client-${project.version}.jar" includes="io/,META-INF/services/io.lockservice.*"/>
+                  <!-- The parts of Bouncy Castle that create certificates. The server has the client's other libraries. -->
+                  <zipfileset src="../target/lockctl.jar" includes="**/org/bouncycastle/,META-INF/LICENSE.md"/>
                 </zip>
               </target>
             </configuration>
@@ -96,6 +98,7 @@
           <classpathDependencyExcludes>
             <exclude>io.lockservice:lockservice-client:jar</exclude>
             <exclude>io.lockservice:lockservice-core</exclude>
+            <exclude>io.lockservice:lockservice-lockctl</exclude>
             <exclude>io.lockservice:lockservice-server</exclude>
             <exclude>io.netty:*</exclude>
             <exclude>io.vertx:*</exclude>

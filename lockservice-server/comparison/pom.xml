@@ -55,6 +55,12 @@
       <groupId>io.lockservice</groupId>
       <artifactId>lockservice-client</artifactId>
     </dependency>
+    <!-- Only so that lockctl.jar is built first. The comparison installs it with the server. -->
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-lockctl</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>

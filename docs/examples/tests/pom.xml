@@ -16,7 +16,6 @@
 
   <properties>
     <module.name>io.lockservice.example.tests</module.name>
-    <fixtures.skip>false</fixtures.skip>
     <mdep.skip>true</mdep.skip>
   </properties>
 
@@ -110,6 +109,12 @@
     <dependency>
       <groupId>io.lockservice</groupId>
       <artifactId>lockservice-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-server</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -16,7 +16,6 @@
 
   <properties>
     <module.name>io.lockservice.shaded</module.name>
-    <fixtures.skip>false</fixtures.skip>
     <shaded.sources>lockservice-core/src/main/java/,lockservice-client/src/main/java/</shaded.sources>
   </properties>
 
@@ -37,13 +36,14 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.smallrye.stork</groupId>
-      <artifactId>stork-core</artifactId>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-server</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
+      <groupId>io.smallrye.stork</groupId>
+      <artifactId>stork-core</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -76,14 +76,12 @@
               <artifact>*:*</artifact>
               <excludes>
                 <exclude>io/lockservice/client/certs/**</exclude>
-                <exclude>io/lockservice/client/cli/**</exclude>
                 <exclude>module-info.class</exclude>
                 <!-- These name classes that have moved. -->
                 <exclude>META-INF/native-image/**</exclude>
                 <exclude>META-INF/services/reactor.*</exclude>
                 <exclude>META-INF/versions/**</exclude>
-                <!-- These would pass for the application's own, or those of its Netty. -->
-                <exclude>META-INF/sbom/**</exclude>
+                <!-- This file would pass for that of the application's own Netty. -->
                 <exclude>META-INF/io.netty.versions.properties</exclude>
               </excludes>
             </filter>
@@ -116,37 +114,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- The shared scenarios again, with a Java driver that has only this jar. They belong to the part "clients" of .ci/full. -->
-      <id>clients</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>scenarios</id>
-                <phase>integration-test</phase>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <test>ScenariosTest,SecuredScenariosTest#*Token*</test>
-                  <groups>any() | none()</groups>
-                  <workingDirectory>${project.basedir}/../..</workingDirectory>
-                  <testClassesDirectory>${project.basedir}/../../target/test-classes</testClassesDirectory>
-                  <systemPropertyVariables>
-                    <driver.class.path>target/test-classes${path.separator}api/target/classes${path.separator}${project.build.directory}/${project.build.finalName}.jar</driver.class.path>
-                  </systemPropertyVariables>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

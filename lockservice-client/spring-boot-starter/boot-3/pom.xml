@@ -17,7 +17,6 @@
   <description>Runs the starter's tests with Spring Boot 3.5, against the starter as it is built for Spring Boot 4.</description>
 
   <properties>
-    <fixtures.skip>false</fixtures.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The starter's build has checked these sources. The versions are not ours to choose, and nothing here is shipped. -->
@@ -67,6 +66,12 @@
     <dependency>
       <groupId>io.lockservice</groupId>
       <artifactId>lockservice-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-server</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

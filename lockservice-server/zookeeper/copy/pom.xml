@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>io.lockservice.zookeeper.copy</module.name>
-    <fixtures.skip>false</fixtures.skip>
     <runnable.main>io.lockservice.zookeeper.copy.Main</runnable.main>
     <!-- It is a program in the packages, and no library. -->
     <maven.install.skip>true</maven.install.skip>
@@ -80,6 +79,12 @@
     <dependency>
       <groupId>io.lockservice</groupId>
       <artifactId>lockservice-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-server</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

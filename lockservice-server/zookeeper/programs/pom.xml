@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>io.lockservice.programs</module.name>
-    <fixtures.skip>false</fixtures.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The versions are Kafka's choice, and nothing here is shipped. -->
@@ -32,10 +31,16 @@
       <artifactId>lockservice-server</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-server</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- For lockctl.jar, which makes certificates. -->
     <dependency>
       <groupId>io.lockservice</groupId>
-      <artifactId>lockservice-client</artifactId>
+      <artifactId>lockservice-lockctl</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- Only so that the copy command is built first. Its libraries stay off the class path. -->

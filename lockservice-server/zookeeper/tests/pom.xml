@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>io.lockservice.zookeeper</module.name>
-    <fixtures.skip>false</fixtures.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The versions are ZooKeeper's choice, and nothing here is shipped. -->
@@ -33,6 +32,12 @@
     <dependency>
       <groupId>io.lockservice</groupId>
       <artifactId>lockservice-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-server</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

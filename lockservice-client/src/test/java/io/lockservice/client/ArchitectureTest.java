@@ -1,10 +1,6 @@
 package io.lockservice.client;
 
-import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
-import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
-import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -14,12 +10,10 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.lockservice.client.cli.history.Moments;
-import io.lockservice.client.engine.WriteScope;
-import io.lockservice.client.protocol.Paths;
 import java.util.Set;
 
 /**
@@ -77,9 +71,6 @@ class ArchitectureTest {
                     "io.vertx.core..",
                     "com.fasterxml.jackson..",
                     "javax.net.ssl..",
-                    "picocli..",
-                    "com.samskivert.mustache..",
-                    "com.github.difflib..",
                     "org.bouncycastle..",
                     "javax.security.auth.x500..",
                     "com.sun.net.httpserver..",
@@ -91,12 +82,8 @@ class ArchitectureTest {
                     "io.lockservice.text..",
                     "io.lockservice.client..");
 
-    /** Applications choose their own version of Vert.x, and only its public API stays the same. */
     @ArchTest
-    static final ArchRule NOTHING_INTERNAL_OF_VERTX = noClasses()
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.vertx..internal..", "io.vertx..impl..", "io.netty..");
+    static final ArchTests SHARED_WITH_LOCKCTL = ArchTests.in(CallRules.class);
 
     @ArchTest
     static final ArchRule ADAPTERS_USE_THESE_LIBRARIES = classes()
@@ -131,11 +118,11 @@ class ArchitectureTest {
                     "io.grpc",
                     "com.sun.net.httpserver..");
 
-    /** Released programs may have a class path without the jar of {@code LockService}. The jar of {@code lockctl} contains it. */
+    /** Released programs may have a class path without the jar of {@code LockService}. */
     @ArchTest
     static final ArchRule THE_ENTRY_POINT = noClasses()
             .that()
-            .resideOutsideOfPackages("..client.service", "..client.cli.shell")
+            .resideOutsideOfPackage("..client.service")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.lockservice", "io.lockservice.spi");
@@ -143,13 +130,10 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule NOTHING_NEEDS_THE_ENTRY_POINT = noClasses()
             .that()
-            .resideOutsideOfPackages("..client.service", "..client.stork", "..client.cli.shell")
+            .resideOutsideOfPackages("..client.service", "..client.stork")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("..client.service");
-
-    @ArchTest
-    static final ArchRule PICOCLI = only("..client.cli..", "picocli..", "..client.cli..");
 
     @ArchTest
     static final ArchRule BOUNCY_CASTLE = only("..client.certs..", "org.bouncycastle..");
@@ -177,12 +161,6 @@ class ArchitectureTest {
     static final ArchRule GRPC = only("..client.grpc..", "io.grpc..");
 
     @ArchTest
-    static final ArchRule MUSTACHE = only("..client.cli.render..", "com.samskivert..");
-
-    @ArchTest
-    static final ArchRule DIFF_UTILS = only("..client.cli.tree..", "com.github.difflib..");
-
-    @ArchTest
     static final ArchRule THE_JDKS_HTTP_SERVER = only("..client.fencing..", "com.sun.net.httpserver..");
 
     @ArchTest
@@ -203,65 +181,17 @@ class ArchitectureTest {
     static final ArchRule SPRINGS_CONTEXT =
             onlyClass("LockServiceAutoRegistration", "org.springframework.boot..", "org.springframework.context..");
 
-    /** {@code lockctl} also reads times such as {@code 10m} ago. */
     @ArchTest
     static final ArchRule ONLY_LEASES_AND_CERTIFICATES_NEED_THE_WALL_CLOCK = noClasses()
             .that()
             .doNotHaveFullyQualifiedName("io.lockservice.client.LockServiceClient")
             .and()
             .resideOutsideOfPackage("..client.certs..")
-            .and()
-            .doNotBelongToAnyOf(Moments.class)
             .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
             .dependOnClassesThat()
             .haveFullyQualifiedName("java.time.Instant");
-
-    @ArchTest
-    static final ArchRule THE_LOOP_HAS_THE_CLOCK = noClasses()
-            .that()
-            .doNotHaveFullyQualifiedName("io.lockservice.client.LockServiceClient")
-            .and()
-            .resideOutsideOfPackage(TEST_KIT)
-            .should()
-            .callMethod(System.class, "nanoTime");
-
-    /**
-     * The transport reads the envelopes of messages, and {@code WriteScope} the requests that programs have built themselves.
-     * {@code CellCommand} has a released method that takes JSON.
-     */
-    @ArchTest
-    static final ArchRule ONLY_THE_TYPED_CALLS_READ_FIELDS = noClasses()
-            .that()
-            .resideOutsideOfPackages("..client.calls", "..client.protocol", "..client.transport..")
-            .and()
-            .doNotBelongToAnyOf(WriteScope.class)
-            .and()
-            .haveNameNotMatching(".*\\.CellCommand")
-            .should()
-            .accessTargetWhere(target(owner(resideInAPackage("com.fasterxml.jackson.databind..")))
-                    .and(target(nameMatching("path|get|at|has|hasNonNull|required\\w*|optional|find\\w+"))));
-
-    /** {@code Operation} offers programs the check of a sequencer. */
-    @ArchTest
-    static final ArchRule ONLY_THE_TYPED_CALLS_MAKE_OPERATIONS = noClasses()
-            .that()
-            .resideOutsideOfPackage("..client.calls")
-            .and()
-            .doNotBelongToAnyOf(Operation.class)
-            .should()
-            .accessTargetWhere(target(owner(type(Operation.class)))
-                    .and(target(nameMatching("<init>|get|put|post|query|delete|checkSequencer"))));
-
-    /** The compiler copies constants, so this does not see the classes that compare a path with one. */
-    @ArchTest
-    static final ArchRule ONLY_THE_TYPED_CALLS_BUILD_PATHS = noClasses()
-            .that()
-            .resideOutsideOfPackages("..client.calls", "..client.protocol")
-            .should()
-            .accessClassesThat()
-            .belongToAnyOf(Paths.class);
 
     private static ArchRule only(String user, String... libraries) {
         return noClasses()

@@ -10,6 +10,9 @@ import java.util.Random;
 
 /** A cell on virtual time, and clients of it, each a process that can be paused. */
 public final class ClientFixture {
+    /** With less of the default lease left, {@code lockctl lock} stops its command. */
+    public static final long STOP_MARGIN_MS = 3_500;
+
     /** The replicas' addresses. */
     public static final String A = "http://a:1";
 

@@ -51,7 +51,7 @@ class ErrorsReferenceTest {
     @Test
     void theCodesOfTheClientAreListed() throws IOException {
         StringBuilder all = new StringBuilder();
-        for (String module : List.of("lockservice-client", "lockservice-client/api")) {
+        for (String module : List.of("lockservice-client", "lockservice-client/api", "lockservice-client/lockctl")) {
             for (Path file : ReferencePage.sources(module)) {
                 all.append(Files.readString(file));
             }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.client.cli.program.Margins;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
@@ -31,7 +30,6 @@ final class SilentReplicasTest {
     private static final String LOCK = "/ls/local/lock";
     private static final Operation WRITE = Operation.put("/v1/files/ls/local/x");
     private static final Operation READ = Operation.get("/v1/nodes/ls/local");
-    private static final long TERM_MS = Margins.of(12_000).termMs();
 
     private final ClientFixture fixture = new ClientFixture();
     private final ClientOptions options =
@@ -57,7 +55,7 @@ final class SilentReplicasTest {
     private void assertNoCommandIsStopped(Session session, long forMs) {
         for (long ms = 0; ms < forMs; ms += 50) {
             fixture.time.advanceMs(50);
-            assertTrue(session.remainingMs() > TERM_MS, session.remainingMs() + " ms are left after " + ms + " ms");
+            assertTrue(session.remainingMs() > ClientFixture.STOP_MARGIN_MS, session.remainingMs() + " ms are left after " + ms + " ms");
         }
     }
 
@@ -130,7 +128,7 @@ final class SilentReplicasTest {
         silence(0, 1);
         for (int ms = 0; ms < 20_000; ms += 50) {
             fixture.time.advanceMs(50);
-            sessions.forEach(each -> assertTrue(ClientFixture.result(each).remainingMs() > TERM_MS));
+            sessions.forEach(each -> assertTrue(ClientFixture.result(each).remainingMs() > ClientFixture.STOP_MARGIN_MS));
         }
     }
 

@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -76,8 +78,12 @@ final class RepositoryTest {
     @Test
     void everyPackageIsNullMarked() {
         List<Path> packages = javaFiles().map(Path::getParent).distinct().toList();
+        Set<String> marked = packages.stream()
+                .filter(RepositoryTest::isNullMarked)
+                .map(RepositoryTest::packageOf)
+                .collect(Collectors.toSet());
         assertNone(
-                packages.stream().filter(folder -> !isNullMarked(folder) && !isNullMarked(besideMain(folder))),
+                packages.stream().filter(folder -> !marked.contains(packageOf(folder))),
                 "packages without @NullMarked package-info.java");
     }
 
@@ -124,9 +130,9 @@ final class RepositoryTest {
         }
     }
 
-    /** The tests of a package are marked by the package they test. */
-    private static Path besideMain(Path folder) {
-        return Path.of(folder.toString().replace(File.separatorChar, '/').replace("/src/test/", "/src/main/"));
+    /** One {@code package-info.java} marks the sources, the tests and the fixtures of its package. */
+    private static String packageOf(Path folder) {
+        return folder.toString().replace(File.separatorChar, '/').replaceFirst(".*/src/\\w+/java/", "");
     }
 
     private static boolean isNullMarked(Path folder) {
@@ -136,7 +142,12 @@ final class RepositoryTest {
 
     private static Stream<Path> javaFiles() {
         Stream<Path> product = Stream.of(
-                        "lockservice-core", "lockservice-server", "lockservice-client", "lockservice-client/api")
+                        "lockservice-core",
+                        "lockservice-server",
+                        "lockservice-client",
+                        "lockservice-client/api",
+                        "lockservice-client/lockctl",
+                        "lockservice-client/system-tests")
                 .map(ROOT::resolve);
         return Stream.concat(
                         product,

@@ -50,7 +50,6 @@ final class PackagesReferenceTest {
         expect(
                 "lockservice-client",
                 "io.lockservice.client",
-                new Layer("The command line", "cli"),
                 new Layer(
                         "Adapters and test support",
                         "shedlock|metrics|spring|springcloud|stork|grpc|vertx|testkit|certs"),

@@ -9,7 +9,6 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
-import io.lockservice.client.cli.program.Margins;
 import io.lockservice.client.internal.HostLookups;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
@@ -117,7 +116,7 @@ final class DetoursTest {
     private void assertHolds(Session session, long forMs) {
         for (int ms = 0; ms < forMs; ms += 50) {
             fixture.time.advanceMs(50);
-            assertThat(session.remainingMs()).isGreaterThan(Margins.of(12_000).termMs());
+            assertThat(session.remainingMs()).isGreaterThan(ClientFixture.STOP_MARGIN_MS);
         }
     }
 

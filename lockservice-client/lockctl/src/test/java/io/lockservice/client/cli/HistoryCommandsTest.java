@@ -88,7 +88,7 @@ class HistoryCommandsTest {
 
     @Test
     void theCommandsOfTheManualPrintWhatItShows() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "using", "history.md"));
+        String page = Files.readString(Path.of("../..", "docs", "using", "history.md"));
         List<MatchResult> commands = Pattern.compile(
                         "(?ms)^\\$ (?:echo '([^']*)' \\| )?lockctl (.*?)\n(.*?)^(?:\n|```)")
                 .matcher(page)

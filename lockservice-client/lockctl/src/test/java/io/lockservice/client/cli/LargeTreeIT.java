@@ -59,7 +59,7 @@ class LargeTreeIT extends CellTest {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-jar",
-                Path.of("target", "lockctl.jar").toString(),
+                Path.of("../target/lockctl.jar").toString(),
                 "--timeout=60");
         builder.command().addAll(List.of(arguments));
         builder.command().add("--quiet");

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 @LockServiceTest(replicas = 1, cellPerTest = true)
 class LockctlJarIT extends CellTest {
-    private static final Path JAR = Path.of("target", "lockctl.jar");
+    private static final Path JAR = Path.of("../target/lockctl.jar");
 
     private final List<Process> started = new ArrayList<>();
 
@@ -209,7 +209,7 @@ class LockctlJarIT extends CellTest {
 
     private Path installedScript() throws IOException {
         Path script = Files.createDirectory(directory.resolve("bin")).resolve("lockctl");
-        Files.copy(Path.of("../config/packages/bin/lockctl"), script, StandardCopyOption.COPY_ATTRIBUTES);
+        Files.copy(Path.of("../../config/packages/bin/lockctl"), script, StandardCopyOption.COPY_ATTRIBUTES);
         Files.createSymbolicLink(
                 Files.createDirectory(directory.resolve("lib")).resolve("lockctl.jar"), JAR.toAbsolutePath());
         return script;

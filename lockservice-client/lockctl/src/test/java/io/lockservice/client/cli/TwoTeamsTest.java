@@ -94,7 +94,7 @@ class TwoTeamsTest {
     /** The first block of code below the heading, with each line split into words as a shell does it. */
     private static List<String[]> recipe() throws IOException {
         Matcher block = Pattern.compile("(?s)\n## Two teams\n.*?```\n(.*?)```")
-                .matcher(Files.readString(Path.of("../docs/running/permissions.md")));
+                .matcher(Files.readString(Path.of("../../docs/running/permissions.md")));
         assertTrue(block.find(), "docs/running/permissions.md has no recipe for two teams");
         List<String[]> commands = new ArrayList<>();
         for (String line : block.group(1).lines().toList()) {

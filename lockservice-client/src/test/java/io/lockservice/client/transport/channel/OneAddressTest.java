@@ -12,7 +12,6 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
-import io.lockservice.client.cli.program.Margins;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
@@ -181,7 +180,7 @@ final class OneAddressTest {
     private void assertHolds(Session session, long forMs) {
         for (int ms = 0; ms < forMs; ms += 50) {
             fixture.time.advanceMs(50);
-            assertThat(session.remainingMs()).isGreaterThan(Margins.of(12_000).termMs());
+            assertThat(session.remainingMs()).isGreaterThan(ClientFixture.STOP_MARGIN_MS);
         }
     }
 

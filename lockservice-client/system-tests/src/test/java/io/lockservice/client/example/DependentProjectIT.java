@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("hosts")
 @Timeout(600)
 class DependentProjectIT extends CellTest {
-    private static final Path CLIENT = Path.of("..", "docs", "using", "full-client", "README.md");
-    private static final Path TESTING = Path.of("..", "docs", "using", "full-client", "testing.md");
+    private static final Path CLIENT = Path.of("../..", "docs", "using", "full-client", "README.md");
+    private static final Path TESTING = Path.of("../..", "docs", "using", "full-client", "testing.md");
 
     @Test
     void theDocumentedDependenciesRunTheDocumentedPrograms() throws Exception {
@@ -35,8 +35,8 @@ class DependentProjectIT extends CellTest {
         MavenBuilds builds = new MavenBuilds(
                 directory,
                 Stream.concat(
-                                modules.stream().map(each -> Path.of("..", "lockservice-" + each)),
-                                Stream.of(Path.of("api")))
+                                modules.stream().map(each -> Path.of("../..", "lockservice-" + each)),
+                                Stream.of(Path.of("../api")))
                         .toList());
         Path project = builds.add("nightly", pom());
         write(project.resolve("src/main/java/Example.java"), DocumentSnippets.program(CLIENT, "Example"));
@@ -65,7 +65,7 @@ class DependentProjectIT extends CellTest {
 
     /** With the plugins of this build, which need no download. */
     private static String pom() throws IOException {
-        String parent = Files.readString(Path.of("..", "pom.xml"));
+        String parent = Files.readString(Path.of("../..", "pom.xml"));
         String plugins = Stream.of("maven-resources-plugin", "maven-compiler-plugin", "maven-surefire-plugin")
                 .map(name -> "<plugin><artifactId>" + name + "</artifactId><version>"
                         + found(parent, "<artifactId>" + name + "</artifactId>\\s*<version>(.*?)</version>")

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Java examples in the documents, as a reader uses them. */
 class DocumentSnippetsTest {
-    private static final Path USING = Path.of("..", "docs", "using");
+    private static final Path USING = Path.of("../..", "docs", "using");
     private static final Path CLIENT = USING.resolve("full-client/README.md");
 
     /** The guides for {@code LockService}. */
@@ -54,7 +53,7 @@ class DocumentSnippetsTest {
 
     /** The class path of a reader has no class of our tests. */
     private static void assertCompile(List<Path> pages, Path frame, Predicate<String> libraries, Path classes)
-            throws IOException, URISyntaxException {
+            throws IOException {
         List<JavaFileObject> programs = new ArrayList<>();
         for (Path document : pages) {
             for (String program : DocumentSnippets.programs(document, frame)) {
@@ -62,14 +61,8 @@ class DocumentSnippetsTest {
                         new Program(document.getFileName().toString().replace(".md", "") + programs.size(), program));
             }
         }
-        String tests = Path.of(DocumentSnippetsTest.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .toURI())
-                .toString();
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(each -> !Path.of(each).toAbsolutePath().toString().equals(tests))
+                .filter(each -> !each.endsWith("test-classes") && !each.endsWith("-tests.jar"))
                 .filter(libraries)
                 .collect(Collectors.joining(File.pathSeparator));
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
@@ -82,7 +75,8 @@ class DocumentSnippetsTest {
     @Test
     void everySnippetStandsInATestThatRunsIt() throws IOException {
         String tests;
-        try (Stream<Path> files = Files.walk(Path.of("src", "test", "java"))) {
+        try (Stream<Path> files =
+                Stream.concat(Files.walk(Path.of("src/test/java")), Files.walk(Path.of("../src/test/java")))) {
             tests = files.filter(file -> file.toString().endsWith(".java"))
                     .map(DocumentSnippetsTest::squeezed)
                     .collect(Collectors.joining("\n"));
@@ -101,7 +95,7 @@ class DocumentSnippetsTest {
     @Test
     void thePagesOfFrameworksShowTheirWholeProject() throws IOException {
         for (String framework : List.of("quarkus", "micronaut")) {
-            Path project = Path.of("..", "docs", "examples", framework);
+            Path project = Path.of("../..", "docs", "examples", framework);
             String page = squeezed(project.resolve("README.md"));
             try (Stream<Path> sources = Files.walk(project.resolve("src"))) {
                 List<Path> missing = Stream.concat(Stream.of(project.resolve("pom.xml")), sources)
@@ -114,9 +108,9 @@ class DocumentSnippetsTest {
 
     /** All but the pages on Spring Boot and the test kit, whose programs are in the tests of those modules. */
     private static List<Path> documents() throws IOException {
-        List<Path> documents = new ArrayList<>(List.of(Path.of("..", "README.md")));
+        List<Path> documents = new ArrayList<>(List.of(Path.of("../..", "README.md")));
         for (String folder : List.of("using", "using/full-client", "running", "changing", "reference")) {
-            try (DirectoryStream<Path> pages = Files.newDirectoryStream(Path.of("..", "docs", folder), "*.md")) {
+            try (DirectoryStream<Path> pages = Files.newDirectoryStream(Path.of("../..", "docs", folder), "*.md")) {
                 pages.forEach(documents::add);
             }
         }

@@ -65,7 +65,7 @@ class LockServiceExampleTest {
     void theReadmesCommandsTakeALockAndFindAService(LockServiceCell replicas) throws Exception {
         Programs.require("curl", "curl");
         Programs.require("dig", "bind9-dnsutils");
-        String readme = Files.readString(Path.of("..", "README.md"))
+        String readme = Files.readString(Path.of("../..", "README.md"))
                 .replace("localhost:7301", urls[0])
                 .replace(".local.ls", ".test.ls")
                 .replace("127.0.0.1 -p 7351", replicas.dnsServers()[0].replace(":", " -p "));

@@ -54,8 +54,8 @@ class QuickStartIT {
     @BeforeEach
     void openShell() throws IOException {
         for (Path jar : List.of(
-                Path.of("target", "lockctl.jar"),
-                Path.of("..", "lockservice-server", "target", "lockservice-server.jar"))) {
+                Path.of("../target/lockctl.jar"),
+                Path.of("../..", "lockservice-server", "target", "lockservice-server.jar"))) {
             Files.copy(jar, directory.resolve(jar.getFileName()));
         }
         ProcessBuilder bash =
@@ -82,7 +82,7 @@ class QuickStartIT {
 
     @Test
     void everyCommandWorksAsPrinted() throws IOException {
-        Matcher section = SECTION.matcher(Files.readString(Path.of("..", "docs", "running", "certificates.md")));
+        Matcher section = SECTION.matcher(Files.readString(Path.of("../..", "docs", "running", "certificates.md")));
         assertTrue(section.find());
         List<MatchResult> blocks =
                 BLOCK.matcher(withFreePorts(section.group(1))).results().toList();

@@ -50,7 +50,9 @@ public enum Language {
     }
 
     public Path sources() {
-        return this == ASYNCIO ? PYTHON.sources() : Path.of(toString()).toAbsolutePath();
+        return this == ASYNCIO
+                ? PYTHON.sources()
+                : Path.of("..", toString()).toAbsolutePath().normalize();
     }
 
     /** The command of the driver, with the client in {@code sources}. */

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class LifecycleTableTest {
     @Test
     void eachRowHasAScenario() throws IOException {
-        List<String> rows = Files.readAllLines(Path.of("../docs/reference/lifecycle.md")).stream()
+        List<String> rows = Files.readAllLines(Path.of("../../docs/reference/lifecycle.md")).stream()
                 .dropWhile(line -> !line.startsWith("| event |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .skip(2)

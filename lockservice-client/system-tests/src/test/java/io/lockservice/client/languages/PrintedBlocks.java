@@ -17,7 +17,7 @@ final class PrintedBlocks {
 
     /** The only block that has these words, on a page below {@code docs}. */
     static String with(String words, String page) throws IOException {
-        List<String> blocks = BLOCK.matcher(Files.readString(Path.of("..", "docs", page)))
+        List<String> blocks = BLOCK.matcher(Files.readString(Path.of("../..", "docs", page)))
                 .results()
                 .map(block -> block.group(1))
                 .filter(block -> block.contains(words))

@@ -99,7 +99,8 @@ public enum PrintedProxy {
     }
 
     private String printed(CellProcesses cell) throws IOException {
-        String section = Files.readString(Path.of("../docs/running/proxy.md")).split("\n## " + heading + "\n", -1)[1];
+        String section =
+                Files.readString(Path.of("../../docs/running/proxy.md")).split("\n## " + heading + "\n", -1)[1];
         String printed = section.split("```.*\n", -1)[1];
         for (int id : CellProcesses.ALL) {
             printed =

@@ -256,7 +256,7 @@ class RollingDeploymentsTest {
     }
 
     private static String printed(Language language, String words) throws IOException {
-        Path page = Path.of("../docs/using/" + language.sources().getFileName() + ".md");
+        Path page = Path.of("../../docs/using/" + language.sources().getFileName() + ".md");
         return Pattern.compile("(?ms)^```\\w*\n(.*?)^```$")
                 .matcher(Files.readString(page))
                 .results()

@@ -818,7 +818,7 @@ class ScenariosTest {
     @Test
     void aPythonProgramCanFork() throws Exception {
         Language.shell(
-                Path.of("python"),
+                Language.PYTHON.sources(),
                 Map.of("LOCKSERVICE_CELL", String.join(",", cell.urls())),
                 "python3 -m unittest tests.test_python.ForkTest");
     }

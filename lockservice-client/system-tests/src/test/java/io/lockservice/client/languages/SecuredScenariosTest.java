@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("clients")
 @Needs(LINUX)
 class SecuredScenariosTest {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Duration LEASE = Duration.ofMinutes(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -207,7 +207,7 @@ class SecuredScenariosTest {
                 "cd node; node --test test/node.test.js"
             })
     void theTestsOfALanguagePass(String command) throws Exception {
-        Language.shell(Path.of("."), secured.asOperator(), command);
+        Language.shell(Path.of(".."), secured.asOperator(), command);
     }
 
     @Test
@@ -215,9 +215,9 @@ class SecuredScenariosTest {
     void thePythonClientWorksInServersThatFork() throws Exception {
         // Debian installs these servers for its own Python.
         String command = "/usr/bin/python3 -m unittest tests.test_servers";
-        Language.shell(Path.of("python"), secured.asOperator(), command + ".ServersTest");
+        Language.shell(Language.PYTHON.sources(), secured.asOperator(), command + ".ServersTest");
         try (LockServiceCell plain = LockServiceCell.builder().replicas(1).start()) {
-            Language.shell(Path.of("python"), Map.of("LOCKSERVICE_CELL", plain.urls()[0]), command);
+            Language.shell(Language.PYTHON.sources(), Map.of("LOCKSERVICE_CELL", plain.urls()[0]), command);
         }
     }
 
@@ -261,7 +261,7 @@ class SecuredScenariosTest {
         // pip leaves its files in the sources.
         Path checkout = Files.createDirectories(directory.resolve("checkout/lockservice-client"));
         Language.shell(
-                Path.of("."), Map.of(), "tar -c --exclude node_modules " + language + " | tar -xC '" + checkout + "'");
+                Path.of(".."), Map.of(), "tar -c --exclude node_modules " + language + " | tar -xC '" + checkout + "'");
         Map<String, String> variables = new HashMap<>(secured.withCertificate());
         variables.put("CHECKOUT", directory.resolve("checkout").toString());
         variables.put("PACKAGES", packages.toString());

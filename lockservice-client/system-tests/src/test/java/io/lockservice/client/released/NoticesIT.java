@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class NoticesIT {
     @ParameterizedTest
-    @ValueSource(strings = {"target/lockctl.jar", "../lockservice-server/target/lockservice-server.jar"})
+    @ValueSource(strings = {"../target/lockctl.jar", "../../lockservice-server/target/lockservice-server.jar"})
     void aRunnableJarKeepsThoseOfItsLibraries(String path) throws IOException {
         Notices.assertKeptIn(path);
     }

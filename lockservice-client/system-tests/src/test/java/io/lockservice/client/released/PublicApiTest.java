@@ -7,6 +7,7 @@ import io.lockservice.api.Name;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.process.FrozenTypes;
 import io.lockservice.process.Release;
+import io.lockservice.testkit.TestCell;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.spi.ToolProvider;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +43,7 @@ class PublicApiTest {
                 jarOf(LockServiceClient.class, directory),
                 jarOf(Name.class, directory),
                 jarOf(LockService.class, directory),
-                testKit(directory));
+                jarOf(TestCell.class, directory));
     }
 
     @ParameterizedTest
@@ -81,7 +81,7 @@ class PublicApiTest {
 
     @ParameterizedTest
     @CsvSource({
-        "8, client.cli.cell.BackupCommand, true",
+        "8, client.cli.cell.BackupCommand, false",
         "8, client.Session$State, true",
         "8, api.Request$Acquire, true",
         "8, client.transport.channel.Incoming$Reply, false",
@@ -112,25 +112,6 @@ class PublicApiTest {
             return archive(classes);
         }
         return pack(classes, directory.resolve(member.getSimpleName() + ".jar"));
-    }
-
-    /** Compiles the test kit, which Maven builds only after this module. */
-    private static JApiCmpArchive testKit(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of("testkit", "src", "main", "java"))) {
-            String[] arguments = Stream.concat(
-                            Stream.of(
-                                    "-proc:none",
-                                    "--release",
-                                    "17",
-                                    "-cp",
-                                    System.getProperty("java.class.path"),
-                                    "-d",
-                                    directory.toString()),
-                            files.filter(Files::isRegularFile).map(Path::toString))
-                    .toArray(String[]::new);
-            assertEquals(0, ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.err, arguments));
-        }
-        return pack(directory, directory.resolve("testkit.jar"));
     }
 
     private static JApiCmpArchive pack(Path classes, Path jar) {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class ReleasedChartTest {
     private static final String DIRECTORY = "config/packages/chart";
-    private static final Path CURRENT = Path.of("..", DIRECTORY);
+    private static final Path CURRENT = Path.of("../..", DIRECTORY);
 
     /** Other values have an effect only together with these. */
     private static final String FEATURES = "dns.enabled=true,zookeeper.enabled=true,backup.claim=a,tokens.secret=a,"

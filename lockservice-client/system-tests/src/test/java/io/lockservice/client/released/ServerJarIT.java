@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @Tag("quick")
 class ServerJarIT {
-    private static final Path JAR = Path.of("..", "lockservice-server", "target", "lockservice-server.jar");
+    private static final Path JAR = Path.of("../..", "lockservice-server", "target", "lockservice-server.jar");
     private static final String HOST = "127.0.0.1";
     private static final String FILE = "/v1/files/ls/local/kept";
     private static final List<Integer> REPLICAS = List.of(1, 2);
@@ -78,7 +78,7 @@ class ServerJarIT {
             cell.awaitAnswer(1);
             String java = Programs.ofJdk("java");
             List<String> command =
-                    new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-jar", "target/lockctl.jar"));
+                    new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-jar", "../target/lockctl.jar"));
             command.addAll(List.of("--cell", cell.uri(1, "").toString(), "--timeout", "120"));
             command.addAll(List.of("lock", "--lease", "120", "/ls/local/job", "--", java, "-version"));
             Programs.Result result = Programs.run(command);

@@ -20,7 +20,7 @@ final class Deployment {
     static final int CORES =
             Integer.getInteger("day.cores", Runtime.getRuntime().availableProcessors());
 
-    private static final Path JAR = Path.of("../lockservice-server/target/lockservice-server.jar");
+    private static final Path JAR = Path.of("../../lockservice-server/target/lockservice-server.jar");
 
     private Deployment() {}
 
@@ -46,10 +46,10 @@ final class Deployment {
         Files.createSymbolicLink(
                 Files.createDirectory(directory.resolve("bin")).resolve("java"), Programs.require("echo", "coreutils"));
         String line = Programs.run(
-                        List.of("env", "JAVA_HOME=" + directory, "../config/packages/bin/lockservice-server"))
+                        List.of("env", "JAVA_HOME=" + directory, "../../config/packages/bin/lockservice-server"))
                 .output();
         String heapMiB = Pattern.compile("(?m)^heapMiB: (\\d+)")
-                .matcher(Files.readString(Path.of("../config/packages/chart/values.yaml")))
+                .matcher(Files.readString(Path.of("../../config/packages/chart/values.yaml")))
                 .results()
                 .findFirst()
                 .orElseThrow()

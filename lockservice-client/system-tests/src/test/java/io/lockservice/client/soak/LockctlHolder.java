@@ -21,7 +21,7 @@ final class LockctlHolder implements AutoCloseable {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-jar",
-                "target/lockctl.jar",
+                "../target/lockctl.jar",
                 "--cell",
                 urls,
                 "lock",

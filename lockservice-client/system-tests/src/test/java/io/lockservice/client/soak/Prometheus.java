@@ -24,8 +24,8 @@ final class Prometheus implements AutoCloseable {
 
     Prometheus(SoakCell cell) throws IOException {
         this.cell = cell;
-        Files.copy(Path.of("../config/alerts.yml"), cell.directory.resolve("alerts.yml"));
-        String settings = Files.readString(Path.of("../config/prometheus.yml"))
+        Files.copy(Path.of("../../config/alerts.yml"), cell.directory.resolve("alerts.yml"));
+        String settings = Files.readString(Path.of("../../config/prometheus.yml"))
                 .replace(
                         "localhost:7301, localhost:7302, localhost:7303",
                         cell.urls(cell.members).replace("https://", " "))

@@ -21,7 +21,6 @@ public record CellGuards(JsonNode cell) {
         return new CellGuards(shell.call(client, CellApi.getCell().raw()).json());
     }
 
-    /** The record has the JSON, because it was released so. */
     CellApi.Cell status() {
         return Records.read(cell, CellApi.Cell.class);
     }

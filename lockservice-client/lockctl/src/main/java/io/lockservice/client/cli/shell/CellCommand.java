@@ -1,21 +1,12 @@
 package io.lockservice.client.cli.shell;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.lockservice.api.PercentText;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
-import io.lockservice.client.calls.Pages;
 import io.lockservice.client.protocol.NodeJson;
-import io.lockservice.client.transport.Response;
-import io.vertx.core.Future;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 
 /** Base class of the commands that send requests to the cell. */
 public abstract class CellCommand implements Callable<Integer> {
@@ -101,50 +92,5 @@ public abstract class CellCommand implements Callable<Integer> {
     /** Returns the version of a file's content in the format of {@code --if-match}. */
     protected static String version(Stat stat) {
         return NodeJson.version(stat.instance(), stat.contentGeneration());
-    }
-
-    /** Stays because it was released. */
-    protected static String version(JsonNode stat) {
-        return NodeJson.version(stat);
-    }
-
-    /**
-     * Waits for the result of {@code future}, or throws the exception it failed with.
-     *
-     * @deprecated waits for ever if the client's event loop breaks; use {@link Shell#await(Future)}
-     */
-    @Deprecated
-    public static <T> T await(Future<T> future) throws InterruptedException {
-        return Shell.await(future, new CompletableFuture<>());
-    }
-
-    /**
-     * Sends an operation and waits for the response.
-     *
-     * @deprecated waits for ever if the client's event loop breaks; use {@link Shell#call}
-     */
-    @Deprecated
-    protected static Response ask(LockServiceClient client, Operation operation) throws InterruptedException {
-        return Shell.await(client.execute(operation), new CompletableFuture<>());
-    }
-
-    /**
-     * Fetches all pages of a list and joins them.
-     *
-     * @deprecated waits for ever if the client's event loop breaks; use {@link Shell#all}
-     */
-    @Deprecated
-    protected static ArrayNode pages(LockServiceClient client, String path, String field) throws InterruptedException {
-        return JsonNodeFactory.instance
-                .arrayNode()
-                .addAll(Shell.await(
-                        Pages.all(client::call, Pages.untyped(path, field), Pages.Untyped::entries)
-                                .future(),
-                        new CompletableFuture<>()));
-    }
-
-    /** Stays because it was released. Returns the path of the node {@code name} in a resource: {@code files}, {@code nodes} or {@code locks}. */
-    protected static String path(String resource, String name) {
-        return "/v1/" + resource + PercentText.encode(named(name));
     }
 }

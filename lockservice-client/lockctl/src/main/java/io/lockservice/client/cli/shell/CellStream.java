@@ -1,6 +1,5 @@
 package io.lockservice.client.cli.shell;
 
-import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Problems;
@@ -8,7 +7,6 @@ import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.credentials.BearerToken;
 import io.lockservice.client.credentials.RenewedFiles;
 import io.lockservice.client.credentials.Tls;
-import io.lockservice.client.credentials.TlsFailure;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
@@ -77,17 +75,6 @@ public final class CellStream {
                     throw new IOException(failure.getMessage(), failure);
                 }
             }
-        }
-    }
-
-    /** Stays because it was released. Waits for the cell as a call does, and opens a stream at the next replica that answers. */
-    public InputStream open(String path, Map<String, String> headers) throws InterruptedException {
-        try (LockServiceClient client = shell.connect()) {
-            shell.call(client, CellApi.getCell());
-            findReplica();
-            return openAtSameReplica(path, headers, timeout).bytes();
-        } catch (IOException e) {
-            throw CommandFailure.unreachable(replica() + ": " + TlsFailure.message(e));
         }
     }
 

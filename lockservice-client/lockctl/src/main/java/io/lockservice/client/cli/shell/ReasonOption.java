@@ -13,9 +13,4 @@ public final class ReasonOption {
     public <T> ApiCall<T> on(ApiCall<T> call) {
         return call.because(reason.strip());
     }
-
-    /** Stays because it was released. */
-    public Operation on(Operation operation) {
-        return on(new ApiCall<>(operation, response -> response)).operation();
-    }
 }

@@ -160,24 +160,6 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
         }
     }
 
-    /** Stays because it was released. Commands use {@link #call}. */
-    public Response ask(LockServiceClient client, Operation operation) throws InterruptedException {
-        return call(client, new ApiCall<>(operation, response -> response));
-    }
-
-    /** Stays because it was released. Commands use {@link #all}. */
-    public ArrayNode pages(LockServiceClient client, String path, String field) throws InterruptedException {
-        return JsonNodeFactory.instance
-                .arrayNode()
-                .addAll(all(client, Pages.untyped(path, field), Pages.Untyped::entries));
-    }
-
-    /** Stays because it was released. Commands pass a typed call. */
-    public void each(LockServiceClient client, String path, String field, Consumer<JsonNode> action)
-            throws InterruptedException {
-        each(client, Pages.untyped(path, field), page -> page.entries().forEach(action));
-    }
-
     /** Waits for the result of {@code future}, or throws the exception it failed with. */
     public <T> T await(Future<T> future) throws InterruptedException {
         return await(future, broken);

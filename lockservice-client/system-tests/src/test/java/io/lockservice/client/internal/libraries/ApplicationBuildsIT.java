@@ -16,12 +16,13 @@ import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.grpc.GrpcProgram;
 import io.lockservice.client.released.ReleasedProgram;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.process.MavenBuilds;
+import io.lockservice.process.Waiting;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;
@@ -58,6 +59,8 @@ class ApplicationBuildsIT {
     private static final String CLIENT = "io.lockservice:lockservice-client";
     private static final String SERVER = "io.lockservice:lockservice-server";
 
+    private static final Pattern NOT_OF_THE_LIBRARY = Pattern.compile(".*(/test-classes/|-tests\\.jar|/client/cli/).*");
+
     /** They stay open: threads may load classes while they end. */
     private final Map<String, ClassLoader> loaders = new HashMap<>();
 
@@ -75,10 +78,10 @@ class ApplicationBuildsIT {
         builds = new MavenBuilds(
                 directory,
                 List.of(
-                        Path.of("../lockservice-core"),
-                        Path.of("../lockservice-server"),
-                        Path.of("api"),
-                        Path.of(".")));
+                        Path.of("../../lockservice-core"),
+                        Path.of("../../lockservice-server"),
+                        Path.of("../api"),
+                        Path.of("..")));
         List<String> client = List.of(CLIENT);
         List<String> kit = List.of(CLIENT, SERVER);
         builds.add("plain", List.of(), client);
@@ -141,7 +144,7 @@ class ApplicationBuildsIT {
     })
     void theLowestVersionsHaveEveryMethodThatIsCalled(String build, String caller, String libraries) throws Exception {
         List<CodeUnitAccessTarget> called = new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages(caller).stream()
+                .withImportOption(location -> !location.matches(NOT_OF_THE_LIBRARY)).importPackages(caller).stream()
                         .flatMap(each -> each.getCodeUnitAccessesFromSelf().stream())
                         .<CodeUnitAccessTarget>map(JavaCodeUnitAccess::getTarget)
                         .filter(target -> target.getOwner().getName().matches("\\w+\\.(" + libraries + ")\\..*"))
@@ -256,8 +259,8 @@ class ApplicationBuildsIT {
             for (Path jar : builds.classPath(build)) {
                 path.add(jar.toUri().toURL());
             }
-            // The programs wait with Awaitility, which needs Hamcrest.
-            Stream.of(getClass(), Awaitility.class, Matchers.class)
+            // The programs use the fixtures of two modules. They wait with Awaitility, which needs Hamcrest.
+            Stream.of(getClass(), CellTest.class, Waiting.class, Awaitility.class, Matchers.class)
                     .forEach(each ->
                             path.add(each.getProtectionDomain().getCodeSource().getLocation()));
             classes = new URLClassLoader(path.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
