@@ -4,7 +4,7 @@ import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.credentials.Renewal;
 import io.lockservice.client.engine.Attempts;
-import io.lockservice.client.engine.Detours;
+import io.lockservice.client.internal.dns.DnsFallbackTransport;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.engine.Settings;
 import io.lockservice.client.internal.Closing;
@@ -215,7 +215,7 @@ public final class LockServiceClient implements AutoCloseable {
         Transport byName = options.channel() ? new ChannelTransport(vertx, loop, settings, http) : http;
         HostLookups hosts = new HostLookups(
                 InetAddress::getAllByName, work -> DaemonThreads.start("lockservice-lookup", work), () -> {});
-        return new Detours(loop, byName, http, hosts);
+        return new DnsFallbackTransport(loop, byName, http, hosts);
     }
 
     /**

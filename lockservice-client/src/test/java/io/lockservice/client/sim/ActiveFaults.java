@@ -1,39 +1,39 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The bad moments that last, and whom they hit now. */
-final class Weather {
-    private final Dice dice;
-    private final Story story;
-    private final List<Spell> spells = new ArrayList<>();
+/** The faults that last, and whom they hit now. */
+final class ActiveFaults {
+    private final SeededRandom random;
+    private final Trace trace;
+    private final List<Episode> episodes = new ArrayList<>();
 
-    /** {@code percent} of the calls of {@code victims} meet the moment. */
-    record Spell(Moment moment, List<String> victims, int percent) {}
+    /** {@code percent} of the calls of {@code victims} meet the fault. */
+    record Episode(Fault fault, List<String> victims, int percent) {}
 
-    Weather(Dice dice, Story story) {
-        this.dice = dice;
-        this.story = story;
+    ActiveFaults(SeededRandom random, Trace trace) {
+        this.random = random;
+        this.trace = trace;
     }
 
-    void begin(Spell spell) {
-        spells.add(spell);
+    void begin(Episode episode) {
+        episodes.add(episode);
     }
 
-    void end(Spell spell) {
-        spells.remove(spell);
+    void end(Episode episode) {
+        episodes.remove(episode);
     }
 
-    /** The moment that hits this call of {@code who}, of those that {@code fit}; null if none does. */
+    /** The fault that hits this call of {@code who}, of those that {@code fit}; null if none does. */
     @Nullable
-    Moment hit(String who, Predicate<Moment> fit) {
-        for (Spell spell : spells) {
-            if (spell.victims().contains(who) && fit.test(spell.moment()) && dice.percent(spell.percent())) {
-                story.mark(spell.moment().toString());
-                return spell.moment();
+    Fault hit(String who, Predicate<Fault> fit) {
+        for (Episode episode : episodes) {
+            if (episode.victims().contains(who) && fit.test(episode.fault()) && random.percent(episode.percent())) {
+                trace.mark(episode.fault().toString());
+                return episode.fault();
             }
         }
         return null;

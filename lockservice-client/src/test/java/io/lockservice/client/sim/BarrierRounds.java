@@ -1,9 +1,9 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.api.Stat;
 import io.lockservice.client.coordination.DistributedBarrier;
 import io.lockservice.client.coordination.Waiting;
-import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.sim.Fault.Kind;
 import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 
@@ -31,7 +31,7 @@ final class BarrierRounds implements Rounds {
         program.exposeTo(Kind.CANCEL, waiting.future(), () -> program.watch("cancelling", waiting.cancel()));
         return program.watchEndless("waiting at the barrier", waiting.future()).onSuccess(passed -> {
             Stat now = world.cell.stat(NAME);
-            world.story.expect(
+            world.trace.expect(
                     before == null || now == null || now.instance() != before.instance(),
                     () -> strand + " has passed a barrier that was closed all the time");
         });

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.api.LockMode;
 import io.lockservice.api.NodeKind;
@@ -27,7 +27,7 @@ final class Beliefs {
     private static final int READER = 1;
 
     private final Cell cell;
-    private final Story story;
+    private final Trace trace;
     private final List<Belief> all = new ArrayList<>();
     private final List<Interest> interests = new ArrayList<>();
     private final Set<String> excused = new HashSet<>();
@@ -43,9 +43,9 @@ final class Beliefs {
 
     private record Interest(String who, String name, BooleanSupplier lasts) {}
 
-    Beliefs(Cell cell, Story story) {
+    Beliefs(Cell cell, Trace trace) {
         this.cell = cell;
-        this.story = story;
+        this.trace = trace;
     }
 
     void lock(String who, HeldLock lock) {
@@ -94,15 +94,15 @@ final class Beliefs {
         return excused.stream().anyMatch(each -> each.startsWith(name + " ") || each.startsWith(name + "/"));
     }
 
-    /** Holds at every moment: the cell has what a program believes, and no two believe in what only one may have. */
+    /** Holds at every fault: the cell has what a program believes, and no two believe in what only one may have. */
     void expectTrue() {
         Map<String, List<Belief>> pools = new HashMap<>();
         for (Belief belief : all) {
             if (belief.isHeld().getAsBoolean() && !isExcused(belief)) {
                 List<Belief> pool = pools.computeIfAbsent(belief.pool(), ignored -> new ArrayList<>());
                 pool.add(belief);
-                story.expect(pool.stream().mapToInt(Belief::weight).sum() <= WHOLE, () -> "too many at once: " + pool);
-                story.expect(isInCell(belief), () -> belief + ", but the cell does not");
+                trace.expect(pool.stream().mapToInt(Belief::weight).sum() <= WHOLE, () -> "too many at once: " + pool);
+                trace.expect(isInCell(belief), () -> belief + ", but the cell does not");
             }
         }
     }
@@ -110,7 +110,7 @@ final class Beliefs {
     /** Holds once everything has settled: programs know what operators did, and the cell has nothing that they do not know of. */
     void expectSameAsCell() {
         for (Belief belief : all) {
-            story.expect(
+            trace.expect(
                     !belief.isHeld().getAsBoolean() || isInCell(belief),
                     () -> belief + ", which an operator has taken");
         }
@@ -127,7 +127,7 @@ final class Beliefs {
                     .filter(name -> !isKnown(who, name, NO_TOKEN) && !isDirectory(name))
                     .forEach(name -> unknown.add("the node " + name));
             session.handles().forEach(handle -> unknown.add("a handle of " + handle.name()));
-            story.expect(
+            trace.expect(
                     unknown.isEmpty(),
                     () -> "the cell keeps what " + who + " does not know of: " + unknown + " in "
                             + session.session().session());
@@ -135,10 +135,10 @@ final class Beliefs {
     }
 
     private void add(Belief belief) {
-        story.tell(belief.who(), "has " + belief.name() + " " + belief.token());
+        trace.tell(belief.who(), "has " + belief.name() + " " + belief.token());
         // The cell answers a request with the grant that the session still has, which would hide a release that gave
         // up.
-        story.expect(
+        trace.expect(
                 belief.token() == NO_TOKEN
                         || belief.weight() == READER
                         || all.stream().noneMatch(earlier -> earlier.token() == belief.token()),

@@ -1,10 +1,10 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.api.ProblemCode;
-import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.sim.Fault.Kind;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,9 +19,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Plants wrong rules into the client, and fails if the runs of {@link MomentsTest}, or the test of a lease, miss it. */
+/** Plants wrong rules into the client, and fails if the runs of {@link ClientSimulationTest}, or the test of a lease, miss it. */
 @Tag("long")
-class MomentsMutantsTest {
+class ClientMutantsTest {
     private static final int MAX_SEEDS = 30;
     private static final int MAX_SEEDS_OF_A_CHECKER = 200;
 
@@ -67,7 +67,7 @@ class MomentsMutantsTest {
     @EnumSource
     void aWrongRuleOfLockServiceIsFound(ServiceMutant rule) throws Exception {
         Method search = new MutantLoader(directory, rule.type, rule.from, rule.to)
-                .loadClass(MomentsMutantsTest.class.getName())
+                .loadClass(ClientMutantsTest.class.getName())
                 .getDeclaredMethod("searchService", String.class);
 
         assertThat((String) ReflectionSupport.invokeMethod(search, null, rule.name()))
@@ -101,38 +101,38 @@ class MomentsMutantsTest {
     }
 
     private static String firstFault(MutantLoader mutant, String method) throws ReflectiveOperationException {
-        Method search = mutant.loadClass(MomentsMutantsTest.class.getName()).getDeclaredMethod(method);
+        Method search = mutant.loadClass(ClientMutantsTest.class.getName()).getDeclaredMethod(method);
         search.setAccessible(true);
         return (String) search.invoke(null);
     }
 
     /** Runs with the classes of a mutant. To save time, every run brings locks together with 401. */
     static String search() {
-        Moment late = new Moment(Kind.REFUSAL, ProblemCode.UNAUTHENTICATED);
+        Fault late = new Fault(Kind.REFUSAL, ProblemCode.UNAUTHENTICATED);
         return search(Recipe.LOCK, List.of(late, late, late));
     }
 
     static String searchWatches() {
-        return search(Recipe.WATCH, List.of(new Moment(Kind.LATE_ANSWER)));
+        return search(Recipe.WATCH, List.of(new Fault(Kind.LATE_ANSWER)));
     }
 
     /** Goes on after the complaint of another checker, which may be the first to see the same rule. */
     static String searchService(String name) {
         ServiceMutant rule = ServiceMutant.valueOf(name);
-        Moment moment = new Moment(rule.moment);
-        return faults(rule.recipe, List.of(moment, moment, moment), MAX_SEEDS_OF_A_CHECKER)
+        Fault fault = new Fault(rule.fault);
+        return faults(rule.recipe, List.of(fault, fault, fault), MAX_SEEDS_OF_A_CHECKER)
                 .filter(Pattern.compile(rule.complaint).asPredicate())
                 .findFirst()
                 .orElse("no such fault");
     }
 
-    private static String search(Recipe recipe, List<Moment> moments) {
-        return faults(recipe, moments, MAX_SEEDS).findFirst().orElse("no fault");
+    private static String search(Recipe recipe, List<Fault> faults) {
+        return faults(recipe, faults, MAX_SEEDS).findFirst().orElse("no fault");
     }
 
-    private static Stream<String> faults(Recipe recipe, List<Moment> moments, int seeds) {
+    private static Stream<String> faults(Recipe recipe, List<Fault> faults, int seeds) {
         return LongStream.range(0, seeds)
-                .mapToObj(seed -> Run.of(new Plan(seed, recipe, moments)).firstFault())
+                .mapToObj(seed -> Run.of(new Plan(seed, recipe, faults)).firstFault())
                 .filter(Objects::nonNull)
                 .map(AssertionError::toString);
     }

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,23 +13,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Drives every recipe through every kind of bad moment. At all times the cell has what a program believes that it holds, and no
+ * Drives every recipe through every kind of fault. At all times the cell has what a program believes that it holds, and no
  * two believe in what only one may have. Afterwards the cell has nothing else, and no future is open.
  */
 @Tag("long")
-class MomentsTest {
+class ClientSimulationTest {
     @Test
     void programsHoldWhatTheyBelieveAndNothingElse() {
         int usual = Boolean.getBoolean("tests.long") ? 2 * Plan.SEEDS_FOR_ALL_PAIRS : Plan.SEEDS_OF_A_SAMPLE;
-        long first = Long.getLong("moments.firstSeed", 0);
-        long seeds = Long.getLong("moments.seeds", usual);
+        long first = Long.getLong("client.firstSeed", 0);
+        long seeds = Long.getLong("client.seeds", usual);
         Set<String> reached = new HashSet<>();
         for (long seed = first; seed < first + seeds; seed++) {
             reached.addAll(passed(seed, Run.of(seed)).marks());
         }
         if (seeds >= Plan.SEEDS_FOR_ALL_PAIRS) {
             assertThat(reached)
-                    .containsAll(Moment.ALL.stream().map(Moment::toString).toList())
+                    .containsAll(Fault.ALL.stream().map(Fault::toString).toList())
                     .containsAll(
                             Arrays.stream(Recipe.values()).map(Recipe::name).toList());
         }
@@ -44,7 +44,7 @@ class MomentsTest {
     @ParameterizedTest
     @EnumSource(names = {"SERVICE_LOCK", "SERVICE_LEADER_WATCH"})
     void lockServiceCopesWithManyLateAnswers(Recipe recipe) {
-        Moment late = new Moment(Moment.Kind.LATE_ANSWER);
+        Fault late = new Fault(Fault.Kind.LATE_ANSWER);
         for (int seed = 0; seed < 12; seed++) {
             assertThat(Run.of(new Plan(seed, recipe, List.of(late, late, late))).firstFault())
                     .as("seed " + seed)
@@ -59,30 +59,30 @@ class MomentsTest {
             mode = EnumSource.Mode.EXCLUDE,
             names = {"THREAD_LOCK", "SHEDLOCK"})
     void aSeedRepeatsItsRun(Recipe recipe) {
-        Plan plan = new Plan(1, recipe, Plan.of(1).moments());
+        Plan plan = new Plan(1, recipe, Plan.of(1).faults());
 
         assertThat(Run.of(plan).lines()).isEqualTo(Run.of(plan).lines());
     }
 
     @Test
     @Tag("manual")
-    @EnabledIfSystemProperty(named = "moments.seed", matches = "[0-9]+")
+    @EnabledIfSystemProperty(named = "client.seed", matches = "[0-9]+")
     void oneSeedWithAllThatHappens() {
-        long seed = Long.getLong("moments.seed");
-        Story story = Run.of(seed);
-        story.lines().forEach(System.out::println);
-        passed(seed, story);
+        long seed = Long.getLong("client.seed");
+        Trace trace = Run.of(seed);
+        trace.lines().forEach(System.out::println);
+        passed(seed, trace);
     }
 
-    private static Story passed(long seed, Story story) {
-        AssertionError fault = story.firstFault();
+    private static Trace passed(long seed, Trace trace) {
+        AssertionError fault = trace.firstFault();
         if (fault != null) {
             throw new AssertionError(
                     "seed " + seed + ": " + fault.getMessage()
-                            + "\nRepeat it with:\n.ci/test 'MomentsTest#oneSeedWithAllThatHappens' -Dmoments.seed="
+                            + "\nRepeat it with:\n.ci/test 'ClientSimulationTest#oneSeedWithAllThatHappens' -Dclient.seed="
                             + seed + " > trace.txt",
                     fault);
         }
-        return story;
+        return trace;
     }
 }

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.coordination.AtomicCounter;
@@ -24,7 +24,7 @@ final class CounterRounds implements Rounds {
         return program.watch(
                         "incrementing", AtomicCounter.of(program.client, NAME).incrementAndGet())
                 .onSuccess(number ->
-                        world.story.expect(numbers.add(number), () -> "two increments have returned " + number))
+                        world.trace.expect(numbers.add(number), () -> "two increments have returned " + number))
                 .onFailure(
                         failure -> unknown += failure instanceof LockServiceException e && e.outcomeUnknown() ? 1 : 0);
     }
@@ -32,7 +32,7 @@ final class CounterRounds implements Rounds {
     @Override
     public void expectSettled() {
         long value = Long.parseLong("0" + world.cell.text(NAME));
-        world.story.expect(
+        world.trace.expect(
                 value >= numbers.size() && value <= numbers.size() + unknown,
                 () -> "the counter is " + value + " after " + numbers.size() + " increments and " + unknown
                         + " unknown outcomes");

@@ -1,9 +1,9 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.client.coordination.DistributedDoubleBarrier;
 import io.lockservice.client.coordination.Pass;
 import io.lockservice.client.coordination.Waiting;
-import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.sim.Fault.Kind;
 import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ final class DoubleBarrierRounds implements Rounds {
                 .compose(pass -> {
                     List<Pass> together = passes.computeIfAbsent(pass.round(), round -> new ArrayList<>());
                     together.add(pass);
-                    world.story.expect(together.size() <= MEMBERS, () -> together.size() + " programs are in " + pass);
+                    world.trace.expect(together.size() <= MEMBERS, () -> together.size() + " programs are in " + pass);
                     return program.work().compose(ignored -> leave(program, pass));
                 });
     }

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.client.election.Candidate;
 import io.lockservice.client.election.ElectionOptions;
@@ -52,7 +52,7 @@ final class ElectionRounds implements Rounds {
                 terms.end();
             }
         };
-        if (program.dice.percent(50)) {
+        if (program.random.percent(50)) {
             return stand(
                     program, terms, of(LeaderElection.candidate(program.client, name, candidate, options)), () -> true);
         }
@@ -68,7 +68,7 @@ final class ElectionRounds implements Rounds {
     public void expectSettled() {
         long leaders = standing.keySet().stream().filter(Terms::isLeading).count();
         boolean isWanted = standing.values().stream().anyMatch(BooleanSupplier::getAsBoolean);
-        world.story.expect(isWanted ? leaders == 1 : leaders <= 1, () -> name + " has " + leaders + " leaders");
+        world.trace.expect(isWanted ? leaders == 1 : leaders <= 1, () -> name + " has " + leaders + " leaders");
     }
 
     private Future<?> stand(Program program, Terms terms, Candidacy candidacy, BooleanSupplier hasSession) {
@@ -81,7 +81,7 @@ final class ElectionRounds implements Rounds {
                 })
                 .compose(ignored -> {
                     standing.remove(terms);
-                    if (program.dice.percent(30)) {
+                    if (program.random.percent(30)) {
                         candidacy.close().run();
                     }
                     return program.watch(
@@ -107,7 +107,7 @@ final class ElectionRounds implements Rounds {
                 terms.end();
             }
         };
-        if (program.dice.percent(50)) {
+        if (program.random.percent(50)) {
             latch.addListener(listener);
         } else {
             terms.follow(latch);

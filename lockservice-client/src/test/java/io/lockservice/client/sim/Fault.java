@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.api.ProblemCode;
 import java.util.Arrays;
@@ -7,17 +7,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A kind of bad moment.
+ * A kind of fault.
  *
  * @param code the refusal of the cell; null for other kinds
  */
-record Moment(Kind kind, @Nullable ProblemCode code) {
+record Fault(Kind kind, @Nullable ProblemCode code) {
     /** Every kind, and every refusal that a replica can give to a correct call whatever the state is. */
-    static final List<Moment> ALL = Stream.concat(
+    static final List<Fault> ALL = Stream.concat(
                     Arrays.stream(Kind.values())
                             .filter(kind -> kind != Kind.REFUSAL)
-                            .map(Moment::new),
-                    Refusals.CODES.stream().map(code -> new Moment(Kind.REFUSAL, code)))
+                            .map(Fault::new),
+                    Refusals.CODES.stream().map(code -> new Fault(Kind.REFUSAL, code)))
             .toList();
 
     enum Kind {
@@ -48,7 +48,7 @@ record Moment(Kind kind, @Nullable ProblemCode code) {
         CLOSED_CLIENT
     }
 
-    Moment(Kind kind) {
+    Fault(Kind kind) {
         this(kind, null);
     }
 

@@ -1,14 +1,14 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
-import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.sim.Fault.Kind;
 import io.vertx.core.Promise;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** Brings the bad moments of a run about, at random times. They overlap. */
-final class Storm {
+/** Brings the faults of a run about, at random times. They overlap. */
+final class FaultInjector {
     private static final int BEGINS_WITHIN_MS = 20_000;
 
     /** Shorter than an attempt, than the deadline of a call, than a lease with its grace period, and longer. */
@@ -16,46 +16,46 @@ final class Storm {
             List.of(2_000, 8_000, 8_000, 25_000, 25_000, 25_000, 25_000, 70_000);
 
     private final World world;
-    private final Dice dice;
+    private final SeededRandom random;
     private final Programs programs;
     private final Operator operator;
     private final Set<Program> stopped = new HashSet<>();
     private int lengthMs = BEGINS_WITHIN_MS;
 
-    Storm(World world, Programs programs, Operator operator) {
+    FaultInjector(World world, Programs programs, Operator operator) {
         this.world = world;
-        this.dice = world.dice;
+        this.random = world.random;
         this.programs = programs;
         this.operator = operator;
     }
 
-    void plan(Moment moment) {
-        int beginMs = dice.between(0, BEGINS_WITHIN_MS);
-        int mostMs = dice.oneOf(LENGTHS_MS);
-        int lastsMs = dice.between(mostMs / 3, mostMs);
-        List<String> victims = dice.percent(50) ? World.PROGRAMS : List.of(dice.oneOf(World.PROGRAMS));
-        Weather.Spell spell = new Weather.Spell(moment, victims, dice.oneOf(List.of(30, 70, 100, 100)));
+    void plan(Fault fault) {
+        int beginMs = random.between(0, BEGINS_WITHIN_MS);
+        int mostMs = random.oneOf(LENGTHS_MS);
+        int lastsMs = random.between(mostMs / 3, mostMs);
+        List<String> victims = random.percent(50) ? World.PROGRAMS : List.of(random.oneOf(World.PROGRAMS));
+        ActiveFaults.Episode episode = new ActiveFaults.Episode(fault, victims, random.oneOf(List.of(30, 70, 100, 100)));
         lengthMs = Math.max(lengthMs, beginMs + lastsMs);
         world.after(beginMs, () -> {
-            world.story.tell("storm", spell + " for " + lastsMs + " ms");
-            begin(spell, lastsMs);
+            world.trace.tell("injector", episode + " for " + lastsMs + " ms");
+            begin(episode, lastsMs);
         });
     }
 
-    /** When the last of the planned moments is over. */
+    /** When the last of the planned faults is over. */
     int lengthMs() {
         return lengthMs;
     }
 
-    private void begin(Weather.Spell spell, int lastsMs) {
-        Kind kind = spell.moment().kind();
-        Program victim = programs.named(dice.oneOf(spell.victims()));
+    private void begin(ActiveFaults.Episode episode, int lastsMs) {
+        Kind kind = episode.fault().kind();
+        Program victim = programs.named(random.oneOf(episode.victims()));
         switch (kind) {
             case OUTAGE -> atCall(victim, kind, () -> lasting(world.cell.stop(), lastsMs, world.cell::start));
             case DENIAL ->
                 atCall(victim, kind, () -> {
-                    operator.deny(spell.victims());
-                    return lasting(true, lastsMs, () -> operator.allow(spell.victims()));
+                    operator.deny(episode.victims());
+                    return lasting(true, lastsMs, () -> operator.allow(episode.victims()));
                 });
             case FORCED_RELEASE -> atCall(victim, kind, operator::forceRelease);
             case FORCED_SESSION_END -> atCall(victim, kind, operator::endSession);
@@ -66,22 +66,22 @@ final class Storm {
             case CLOSED_SESSION -> atCall(victim, kind, () -> inProcess(victim, victim::closeSession));
             case CLOSED_CLIENT -> atCall(victim, kind, () -> inProcess(victim, () -> programs.restart(victim)));
             default -> {
-                world.weather.begin(spell);
-                world.after(lastsMs, () -> world.weather.end(spell));
-                spell.victims().forEach(name -> programs.named(name).meet(kind));
+                world.activeFaults.begin(episode);
+                world.after(lastsMs, () -> world.activeFaults.end(episode));
+                episode.victims().forEach(name -> programs.named(name).meet(kind));
             }
         }
     }
 
-    /** Most of the time nothing is on its way, so a sudden moment waits up to a second for a call. */
+    /** Most of the time nothing is on its way, so a sudden fault waits up to a second for a call. */
     private void atCall(Program victim, Kind kind, BooleanSupplier happens) {
         Promise<Void> due = Promise.promise();
         victim.network.duringNextCall(due::tryComplete);
         world.after(1_000, due::tryComplete);
         due.future().onSuccess(ignored -> {
             if (happens.getAsBoolean()) {
-                world.story.tell("storm", kind + " at a call of " + victim.name);
-                world.story.mark(kind.name());
+                world.trace.tell("injector", kind + " at a call of " + victim.name);
+                world.trace.mark(kind.name());
             }
         });
     }

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.CellException;
 import io.lockservice.client.LockServiceException;
@@ -9,28 +9,28 @@ import java.util.concurrent.CancellationException;
 
 /** The futures that programs have got. Each must complete, and may fail only in the ways that the client documents. */
 final class Futures {
-    private final Story story;
+    private final Trace trace;
     private final Map<Object, String> open = new LinkedHashMap<>();
 
-    Futures(Story story) {
-        this.story = story;
+    Futures(Trace trace) {
+        this.trace = trace;
     }
 
     <T> Future<T> watch(String who, String what, Future<T> future) {
         Object key = new Object();
         open.put(key, who + ": " + what);
-        story.tell(who, what + " begins");
+        trace.tell(who, what + " begins");
         return future.andThen(result -> {
             open.remove(key);
-            story.tell(who, what + (result.succeeded() ? " succeeds" : " fails: " + result.cause()));
+            trace.tell(who, what + (result.succeeded() ? " succeeds" : " fails: " + result.cause()));
             if (result.failed() && !isDocumented(result.cause())) {
-                story.fault(who + ": " + what + " fails with " + result.cause(), result.cause());
+                trace.fault(who + ": " + what + " fails with " + result.cause(), result.cause());
             }
         });
     }
 
     void expectNoneOpen() {
-        story.expect(open.isEmpty(), () -> "futures are still open: " + open.values());
+        trace.expect(open.isEmpty(), () -> "futures are still open: " + open.values());
     }
 
     private static boolean isDocumented(Throwable failure) {

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.client.coordination.GroupMembership;
 import io.lockservice.client.coordination.Member;
@@ -29,7 +29,7 @@ final class GroupRounds implements Rounds {
     @Override
     public Future<?> round(Program program, String strand) {
         GroupMembership group = GroupMembership.of(program.client, DIRECTORY);
-        return switch (program.dice.between(1, 3)) {
+        return switch (program.random.between(1, 3)) {
             case 1 -> join(program, group);
             case 2 -> keepJoined(program, group, strand);
             default -> watch(program, group);
@@ -42,7 +42,7 @@ final class GroupRounds implements Rounds {
     }
 
     private Future<?> join(Program program, GroupMembership group) {
-        String id = "shared" + program.dice.between(1, 2);
+        String id = "shared" + program.random.between(1, 2);
         return program.session()
                 .compose(session -> program.watch("joining as " + id, group.join(session, id, nextData())))
                 .compose(membership -> {
@@ -57,7 +57,7 @@ final class GroupRounds implements Rounds {
                 group.keepJoined(id, nextData(), program.options, joined -> believe(program, joined));
         return stand(
                         program,
-                        () -> world.story.expect(standing.membership().isPresent(), () -> id + " has not joined again"))
+                        () -> world.trace.expect(standing.membership().isPresent(), () -> id + " has not joined again"))
                 .compose(ignored -> program.watch("leaving for good", standing.shutdown()));
     }
 
@@ -66,24 +66,24 @@ final class GroupRounds implements Rounds {
         MemberWatch watch = group.watch(new MemberListener() {
             @Override
             public void joined(Member member) {
-                world.story.expect(
+                world.trace.expect(
                         seen.put(member.id(), member.data().toString()) == null, () -> member + " has joined twice");
             }
 
             @Override
             public void left(Member member) {
-                world.story.expect(seen.remove(member.id()) != null, () -> member + " has left, but had not joined");
+                world.trace.expect(seen.remove(member.id()) != null, () -> member + " has left, but had not joined");
             }
 
             @Override
             public void changed(Member member) {
-                world.story.expect(
+                world.trace.expect(
                         seen.put(member.id(), member.data().toString()) != null, () -> member + " had not joined");
             }
         });
         return stand(
                         program,
-                        () -> world.story.expect(
+                        () -> world.trace.expect(
                                 seen.equals(world.cell.texts(DIRECTORY)),
                                 () -> "a watch of " + program.name + " sees " + seen + " instead of "
                                         + world.cell.texts(DIRECTORY)))

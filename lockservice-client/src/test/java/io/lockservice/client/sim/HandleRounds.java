@@ -1,13 +1,13 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.api.HandleMode;
 import io.lockservice.client.Pending;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
-import io.lockservice.client.moments.Moment.Kind;
 import io.lockservice.client.node.EventType;
 import io.lockservice.client.node.Handle;
 import io.lockservice.client.node.OpenOptions;
+import io.lockservice.client.sim.Fault.Kind;
 import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +34,7 @@ final class HandleRounds implements Rounds {
     }
 
     private static Future<?> use(Program program, String strand, Handle handle) {
-        LockOptions options = LockRounds.options(program.dice).withActor(strand);
+        LockOptions options = LockRounds.options(program.random).withActor(strand);
         Future<HeldLock> held = cancellable(program, handle.acquireAsync(options));
         return (options.waitTime() == null ? program.watchEndless("locking", held) : program.watch("locking", held))
                 .compose(lock -> {

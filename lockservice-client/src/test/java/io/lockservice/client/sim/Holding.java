@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.CellException;
 import io.lockservice.Hold;
@@ -49,7 +49,7 @@ final class Holding {
         this.hold = hold;
         this.node = Sequencer.parse(hold.sequencer()).orElseThrow().name();
         this.fence = WriteOption.fencedBy(hold);
-        this.looks = program.dice.percent(75);
+        this.looks = program.random.percent(75);
         this.heldMs = world.time.elapsedMs();
         if (looks) {
             hold.onLost(told::tryComplete);
@@ -70,7 +70,7 @@ final class Holding {
                                 && session.equals(call.headers().get("Lockservice-Session"))));
         if (releases && !isReleaseBegun) {
             isReleaseBegun = true;
-            world.story.expect(
+            world.trace.expect(
                     !isWorking || !service.isShuttingDown() || !world.cell.isGranted(node, hold.token()),
                     () -> "the shutdown of " + program.name + " releases " + hold + " under running code");
         }
@@ -110,7 +110,7 @@ final class Holding {
             String loss = close();
             // These two reasons leave all locks with the session, so that the last write may succeed.
             boolean mayWrite = loss.endsWith("renew its lease in time") || loss.contains("shutting down");
-            world.story.expect(
+            world.trace.expect(
                     !wroteAfterLoss || mayWrite, () -> program.name + " has written although it knew that " + loss);
         }
     }
@@ -119,8 +119,8 @@ final class Holding {
     void lead() throws InterruptedException {
         believeExclusive();
         try {
-            if (program.dice.percent(30)) {
-                if (!world.isCalm() && program.dice.percent(30)) {
+            if (program.random.percent(30)) {
+                if (!world.isCalm() && program.random.percent(30)) {
                     hold.stepDown();
                 }
                 hold.waitLost();
@@ -128,7 +128,7 @@ final class Holding {
                 waitsForInterrupt = true;
                 ProgramThread.current()
                         .await(
-                                program.dice.percent(50)
+                                program.random.percent(50)
                                         ? program.stand()
                                         : Promise.promise().future());
             }
@@ -141,7 +141,7 @@ final class Holding {
                 isWorking = false;
             }
         }
-        if (!world.isCalm() && program.dice.percent(30)) {
+        if (!world.isCalm() && program.random.percent(30)) {
             throw new UnsupportedOperationException("the work has a bug");
         }
     }
@@ -149,8 +149,8 @@ final class Holding {
     /** Work does not stop at once, and now and then it hangs for longer than a close waits. */
     private void finishStep() {
         ProgramThread.awaitTurn();
-        boolean hangs = program.dice.percent(service.isShuttingDown() ? 40 : 10) && !world.isCalm();
-        ProgramThread.current().sleep(program.dice.timeMs(hangs ? 30_000 : 1_500));
+        boolean hangs = program.random.percent(service.isShuttingDown() ? 40 : 10) && !world.isCalm();
+        ProgramThread.current().sleep(program.random.timeMs(hangs ? 30_000 : 1_500));
     }
 
     /** Whether a fenced write succeeds. It must not if the cell had ended the grant before. */
@@ -161,10 +161,10 @@ final class Holding {
                     () -> service.api.write(FILE, "", fence),
                     () -> service.api.async().write(FILE, "", fence));
         } catch (CellException | CancellationException failure) {
-            world.story.tell(program.name, "cannot write: " + failure);
+            world.trace.tell(program.name, "cannot write: " + failure);
             return false;
         }
-        world.story.expect(wasGranted, () -> program.name + " has written without the lock of " + hold);
+        world.trace.expect(wasGranted, () -> program.name + " has written without the lock of " + hold);
         return true;
     }
 
@@ -183,7 +183,7 @@ final class Holding {
             program.watch("the news of a loss", told.future());
         }
         ProgramThread.awaitTurn();
-        world.story.expect(wasHeld == loss.isEmpty(), () -> "close and isHeld disagree on the loss of " + hold);
+        world.trace.expect(wasHeld == loss.isEmpty(), () -> "close and isHeld disagree on the loss of " + hold);
         return loss;
     }
 
@@ -197,8 +197,8 @@ final class Holding {
             loss = String.valueOf(e.getMessage());
         }
         ProgramThread.awaitTurn();
-        world.story.expect(!loss.contains("was not lost"), () -> "a stop has failed the block of " + hold);
-        world.story.expect(wasSafe || !loss.isEmpty(), () -> "a block has ended normally without " + hold);
+        world.trace.expect(!loss.contains("was not lost"), () -> "a stop has failed the block of " + hold);
+        world.trace.expect(wasSafe || !loss.isEmpty(), () -> "a block has ended normally without " + hold);
         return loss;
     }
 }

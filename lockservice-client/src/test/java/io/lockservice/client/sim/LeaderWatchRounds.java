@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.CellException;
 import io.lockservice.Leader;
@@ -19,11 +19,11 @@ final class LeaderWatchRounds implements Rounds {
     private final World world;
     private final List<Watcher> watchers = new ArrayList<>();
 
-    /** No term begins later. The last one then meets the storm, and no further event corrects a watch that has missed it. */
+    /** No term begins later. The last one then meets the injector, and no further event corrects a watch that has missed it. */
     private final long lastTermMs;
 
     LeaderWatchRounds(World world) {
-        this.lastTermMs = world.dice.between(10_000, 30_000);
+        this.lastTermMs = world.random.between(10_000, 30_000);
         this.world = world;
     }
 
@@ -40,7 +40,7 @@ final class LeaderWatchRounds implements Rounds {
                     if (world.time.elapsedMs() < lastTermMs) {
                         lead(service, thread);
                     }
-                } while (!world.isCalm() && !service.isClosing() && program.dice.percent(85));
+                } while (!world.isCalm() && !service.isClosing() && program.random.percent(85));
                 thread.await(program.stand());
             } finally {
                 watchers.remove(watcher);
@@ -55,7 +55,7 @@ final class LeaderWatchRounds implements Rounds {
                     () -> service.api.watchLeader(NAME, watcher),
                     () -> service.api.async().watchLeader(NAME, watcher));
         } catch (UnavailableException outage) {
-            world.story.expect(!service.startsInBackground, () -> "an outage has ended the start of a watch");
+            world.trace.expect(!service.startsInBackground, () -> "an outage has ended the start of a watch");
             throw outage;
         }
     }
@@ -67,12 +67,12 @@ final class LeaderWatchRounds implements Rounds {
             Holding term = new Holding(service, service.call(() -> service.api.tryLock(NAME, Duration.ofSeconds(1))));
             term.believeExclusive();
             try {
-                thread.await(program.dice.percent(3) ? program.stand() : program.work(50));
+                thread.await(program.random.percent(3) ? program.stand() : program.work(50));
             } finally {
                 term.close();
             }
         } catch (CellException failure) {
-            program.world.story.tell(program.name, "does not lead: " + failure);
+            program.world.trace.tell(program.name, "does not lead: " + failure);
         }
     }
 
@@ -82,10 +82,10 @@ final class LeaderWatchRounds implements Rounds {
                 .findAny()
                 .map(holder -> new Leader(holder.client(), holder.note(), holder.token()));
         for (Watcher each : watchers) {
-            world.story.expect(
+            world.trace.expect(
                     each.service.isClosing() || each.hasStarted,
                     () -> "a watch of " + each.service.program.name + " never starts");
-            world.story.expect(
+            world.trace.expect(
                     each.service.isClosing() || each.shown.equals(leader),
                     () -> "a watch of " + each.service.program.name + " shows " + each.shown + " instead of " + leader);
         }
@@ -104,12 +104,12 @@ final class LeaderWatchRounds implements Rounds {
 
         @Override
         public void changed(Optional<Leader> leader) {
-            world.story.tell(service.program.name, "sees " + leader);
-            world.story.expect(!isClosed, () -> "a closed watch shows " + leader);
+            world.trace.tell(service.program.name, "sees " + leader);
+            world.trace.expect(!isClosed, () -> "a closed watch shows " + leader);
             hasStarted = true;
             shown = leader;
             leader.ifPresent(next -> {
-                world.story.expect(next.token() > newestToken, () -> "a watch goes back to " + next);
+                world.trace.expect(next.token() > newestToken, () -> "a watch goes back to " + next);
                 newestToken = next.token();
             });
         }

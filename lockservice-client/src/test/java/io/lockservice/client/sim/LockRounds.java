@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.api.LockMode;
 import io.lockservice.client.lock.DistributedLock;
@@ -6,7 +6,7 @@ import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.lock.LockRequest;
 import io.lockservice.client.lock.SharedLock;
-import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.sim.Fault.Kind;
 import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -22,14 +22,14 @@ final class LockRounds implements Rounds {
 
     @Override
     public Future<?> round(Program program, String strand) {
-        Dice dice = program.dice;
-        LockOptions options = options(dice).withActor(strand);
+        SeededRandom random = program.random;
+        LockOptions options = options(random).withActor(strand);
         return program.session()
                 .compose(session -> {
                     SharedLock table = SharedLock.of(session, Cell.ROOT + "/table");
                     LockRequest request = hasReaders
-                            ? (dice.percent(70) ? table.read() : table.write()).request(options)
-                            : DistributedLock.of(session).request(Cell.ROOT + "/lock" + dice.between(1, 2), options);
+                            ? (random.percent(70) ? table.read() : table.write()).request(options)
+                            : DistributedLock.of(session).request(Cell.ROOT + "/lock" + random.between(1, 2), options);
                     Future<HeldLock> held = cancellable(program, request);
                     return options.waitTime() == null
                             ? program.watchEndless("the request of " + strand, held)
@@ -42,23 +42,23 @@ final class LockRounds implements Rounds {
     }
 
     /** Without a limit, with one, or without any wait. */
-    static LockOptions options(Dice dice) {
-        LockOptions options = LockOptions.exclusive().withLockDelayMs(dice.percent(10) ? 2_000 : 0);
-        return dice.percent(50) ? options : options.waitAtMost(limit(dice));
+    static LockOptions options(SeededRandom random) {
+        LockOptions options = LockOptions.exclusive().withLockDelayMs(random.percent(10) ? 2_000 : 0);
+        return random.percent(50) ? options : options.waitAtMost(limit(random));
     }
 
-    static Duration limit(Dice dice) {
-        return Duration.ofMillis(dice.percent(40) ? 0 : dice.timeMs(30_000));
+    static Duration limit(SeededRandom random) {
+        return Duration.ofMillis(random.percent(40) ? 0 : random.timeMs(30_000));
     }
 
     /** Once a release has succeeded, the cell no longer has the grant, unless other readers share it. */
     static Future<Void> release(Program program, HeldLock lock) {
-        if (program.dice.percent(20)) {
+        if (program.random.percent(20)) {
             lock.close();
         }
         World world = program.world;
         return program.watch("the release of " + lock.token(), lock.release())
-                .onSuccess(released -> world.story.expect(
+                .onSuccess(released -> world.trace.expect(
                         lock.mode() == LockMode.SHARED
                                 || !lock.session().isSafe()
                                 || !world.cell.isGranted(lock.name(), lock.token()),
@@ -66,7 +66,7 @@ final class LockRounds implements Rounds {
     }
 
     private static Future<HeldLock> cancellable(Program program, LockRequest request) {
-        if (program.dice.percent(50)) {
+        if (program.random.percent(50)) {
             program.exposeTo(Kind.CANCEL, request.held(), () -> program.watch("cancelling", request.cancel()));
             return request.held();
         }

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,8 +1,8 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.Loop;
-import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.sim.Fault.Kind;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.NotSentException;
 import io.lockservice.client.transport.Push;
@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Carries the calls of one client to the cell, and does to them what the weather says. */
+/** Carries the calls of one client to the cell, and does to them what the active faults say. */
 final class Network implements Transport {
     private static final Set<Kind> KINDS = EnumSet.range(Kind.PROXY, Kind.NO_CONNECTION);
     private static final int MAX_LATE_MS = 25_000;
@@ -46,7 +46,7 @@ final class Network implements Transport {
             .toList();
 
     private final World world;
-    private final Dice dice;
+    private final SeededRandom random;
     private final String who;
 
     /** In a channel no proxy can repeat a request, and the client relies on that. */
@@ -71,9 +71,9 @@ final class Network implements Transport {
 
     Network(World world, String who) {
         this.world = world;
-        this.dice = world.dice;
+        this.random = world.random;
         this.who = who;
-        this.isChannel = dice.percent(40);
+        this.isChannel = random.percent(40);
     }
 
     /** Runs {@code action} while the next call is on its way. */
@@ -99,7 +99,7 @@ final class Network implements Transport {
             return Future.future(reply -> world.after(delayMs(false), () -> reply.complete(refusal)));
         }
         while (!atNextCall.isEmpty()) {
-            world.after(dice.between(0, 6), atNextCall.remove());
+            world.after(random.between(0, 6), atNextCall.remove());
         }
         String key = call.headers().get("Idempotency-Key");
         if (key != null && call.path().equals("/v1/txn")) {
@@ -109,9 +109,9 @@ final class Network implements Transport {
                 && call.path().startsWith("/v1/locks/")) {
             releaseKeys.add(key);
         }
-        Moment moment = world.weather.hit(
+        Fault fault = world.activeFaults.hit(
                 who, each -> KINDS.contains(each.kind()) && !(isChannel && each.kind() == Kind.LATE_COPY));
-        Trip trip = new Trip(call, moment == null ? null : moment.kind());
+        Trip trip = new Trip(call, fault == null ? null : fault.kind());
         trip.begin();
         return trip.result.future();
     }
@@ -123,7 +123,7 @@ final class Network implements Transport {
     }
 
     private int delayMs(boolean isLate) {
-        return isLate ? dice.between(10, dice.percent(50) ? MAX_LATE_MS : 4_000) : dice.between(1, 4);
+        return isLate ? random.between(10, random.percent(50) ? MAX_LATE_MS : 4_000) : random.between(1, 4);
     }
 
     /** One call, there and back. */
@@ -144,7 +144,7 @@ final class Network implements Transport {
         }
 
         void begin() {
-            world.story.tell(
+            world.trace.tell(
                     who,
                     label + " " + call.method() + " " + call.path() + " " + Objects.toString(call.body(), "") + " "
                             + call.headers().getOrDefault("Idempotency-Key", "") + " "
@@ -159,11 +159,11 @@ final class Network implements Transport {
             });
             boolean isCut = kind == Kind.PROXY || kind == Kind.BROKEN_CONNECTION;
             if (isCut) {
-                world.after(delayMs(dice.percent(10)), this::cut);
+                world.after(delayMs(random.percent(10)), this::cut);
             }
             if (kind == Kind.NO_CONNECTION) {
                 world.after(delayMs(false), this::notSent);
-            } else if (kind != Kind.LOST_REQUEST && !(isCut && dice.percent(50))) {
+            } else if (kind != Kind.LOST_REQUEST && !(isCut && random.percent(50))) {
                 arriveIn(delayMs(kind == Kind.LATE_REQUEST), !isCut && kind != Kind.LOST_ANSWER);
             }
             if (kind == Kind.LATE_COPY) {
@@ -223,7 +223,7 @@ final class Network implements Transport {
                     response.succeeded() ? "" : response.json().path("code").asText();
             wasTurnedAway =
                     ProblemCode.ofLabel(code).filter(ProblemCode::isBeforeLog).isPresent();
-            world.story.tell(
+            world.trace.tell(
                     "cell", who + label + " " + response.status() + " " + code + (isHeard ? "" : " (unheard)"));
             String key = call.headers().getOrDefault("Idempotency-Key", "");
             if (!key.isEmpty() && code.equals(ProblemCode.PERMISSION_DENIED.label()) && world.cell.isAnyCaching()) {
@@ -233,7 +233,7 @@ final class Network implements Transport {
             boolean isGivenUp = code.equals(ProblemCode.IDEMPOTENCY_MISMATCH.label())
                     && transactionKeys.contains(key)
                     && releaseKeys.contains(key);
-            world.story.expect(
+            world.trace.expect(
                     isGivenUp
                             || ProblemCode.ofLabel(code)
                                     .filter(Refusals::blamesRequest)
@@ -253,7 +253,7 @@ final class Network implements Transport {
             if (kind == Kind.PROXY) {
                 MultiMap headers = MultiMap.caseInsensitiveMultiMap().add("Content-Type", "text/html");
                 result.tryComplete(
-                        new Response(dice.oneOf(PROXY_STATUSES), headers, Buffer.buffer("<h1>A proxy</h1>")));
+                        new Response(random.oneOf(PROXY_STATUSES), headers, Buffer.buffer("<h1>A proxy</h1>")));
             } else {
                 result.tryFail(new IOException("the connection was reset"));
             }

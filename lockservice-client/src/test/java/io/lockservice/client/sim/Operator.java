@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.api.Grant;
 import io.lockservice.api.Reply;
@@ -44,7 +44,7 @@ final class Operator {
         if (all.isEmpty() || !cell.isPrompt()) {
             return false;
         }
-        String name = world.dice.oneOf(all).name();
+        String name = world.random.oneOf(all).name();
         cell.lock(name).holders().forEach(holder -> world.beliefs.excuse(name, holder.token()));
         cell.forceRelease(name);
         return true;
@@ -56,8 +56,8 @@ final class Operator {
         if (all.isEmpty() || !cell.isPrompt()) {
             return false;
         }
-        Reply.SessionDetail ended = world.dice.oneOf(all);
-        world.story.tell("operator", "ends " + ended.session().session());
+        Reply.SessionDetail ended = world.random.oneOf(all);
+        world.trace.tell("operator", "ends " + ended.session().session());
         ended.locks().forEach(grant -> world.beliefs.excuse(grant.name(), grant.token()));
         ended.ephemerals().forEach(name -> world.beliefs.excuse(name, Beliefs.NO_TOKEN));
         cell.operate(new Request.CloseSession(ended.session().session(), 0));

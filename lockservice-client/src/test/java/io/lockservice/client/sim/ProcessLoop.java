@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.client.Loop;
 import io.lockservice.client.virtual.VirtualTime;
@@ -11,16 +11,16 @@ import java.util.concurrent.RejectedExecutionException;
 /** The event loop of a client. As in Vert.x, a task runs at once only if the loop itself asks for it. */
 final class ProcessLoop implements Loop {
     private final VirtualTime.Machine machine;
-    private final Dice dice;
+    private final SeededRandom random;
     private final Runnable afterEachTask;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private Executor offloaded = Loop.super::offload;
     private boolean isInTask;
     private boolean isClosed;
 
-    ProcessLoop(VirtualTime.Machine machine, Dice dice, Runnable afterEachTask) {
+    ProcessLoop(VirtualTime.Machine machine, SeededRandom random, Runnable afterEachTask) {
         this.machine = machine;
-        this.dice = dice;
+        this.random = random;
         this.afterEachTask = afterEachTask;
     }
 
@@ -67,7 +67,7 @@ final class ProcessLoop implements Loop {
 
     @Override
     public ExecutorService newThread(String name) {
-        return new SlowThread(machine, dice, afterEachTask);
+        return new SlowThread(machine, random, afterEachTask);
     }
 
     /** From now on {@code threads} runs what the client offloads. A {@link SlowThread} is cheaper, but cannot block. */

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.ClientFixture;
@@ -10,7 +10,7 @@ import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.engine.Failover;
-import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.sim.Fault.Kind;
 import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -27,7 +27,7 @@ final class Program {
 
     final String name;
     final World world;
-    final Dice dice;
+    final SeededRandom random;
     final VirtualTime.Machine machine;
     final Network network;
     final LockServiceClient client;
@@ -42,26 +42,26 @@ final class Program {
     private long resumedMs = -1;
     private boolean isClosed;
 
-    /** Something that a bad moment of this kind does, as long as {@code until} is not complete. */
+    /** Something that a fault of this kind does, as long as {@code until} is not complete. */
     private record Exposure(Kind kind, Future<?> until, Runnable action) {}
 
     Program(World world, String name, int life) {
         this.name = name;
         this.world = world;
-        this.dice = world.dice;
+        this.random = world.random;
         machine = world.time.machine();
         network = new Network(world, name);
-        loop = new ProcessLoop(machine, dice, this::afterTask);
+        loop = new ProcessLoop(machine, random, this::afterTask);
         ClientOptions connection = ClientOptions.of(ClientFixture.A, ClientFixture.B, ClientFixture.C)
-                .operationTimeoutMs(dice.percent(25) ? 2_000 : 10_000);
+                .operationTimeoutMs(random.percent(25) ? 2_000 : 10_000);
         client = ClientFixture.client(
                 loop,
                 network,
-                dice.percent(50) ? connection.bearerTokenFrom(() -> "renewed") : connection.bearerToken("fixed"),
-                new Failover.Chance(new Random(dice.seed()), name + "." + life + "."));
+                random.percent(50) ? connection.bearerTokenFrom(() -> "renewed") : connection.bearerToken("fixed"),
+                new Failover.Chance(new Random(random.seed()), name + "." + life + "."));
         options = SessionOptions.named(name)
-                .withLeaseMs(dice.oneOf(LEASES_MS))
-                .withGraceMs(dice.percent(25) ? 2_000 : 45_000);
+                .withLeaseMs(random.oneOf(LEASES_MS))
+                .withGraceMs(random.percent(25) ? 2_000 : 45_000);
     }
 
     /** The session that all rounds of this program share. It is replaced after it has ended. */
@@ -69,7 +69,8 @@ final class Program {
         if (session == null
                 || session.failed()
                 || (session.succeeded() && session.result().state() == Session.State.EXPIRED)) {
-            session = watch("opening a session", client.openSession(dice.percent(15) ? options.withCache() : options));
+            session =
+                    watch("opening a session", client.openSession(random.percent(15) ? options.withCache() : options));
         }
         return session;
     }
@@ -79,7 +80,7 @@ final class Program {
         if (service == null || service.isClosing()) {
             loop.offloadTo(task -> watch(
                     "an offloaded task",
-                    start(SlowThread.delayMs(dice), thread -> task.run()).done()));
+                    start(SlowThread.delayMs(random), thread -> task.run()).done()));
             service = new Service(this);
         }
         return service;
@@ -109,8 +110,8 @@ final class Program {
             Session open = session.result();
             boolean wasSafe = open.isSafe();
             closedSessions.add(open);
-            watch("closing the session", dice.percent(50) ? open.shutdown() : open.close())
-                    .onSuccess(closed -> world.story.expect(
+            watch("closing the session", random.percent(50) ? open.shutdown() : open.close())
+                    .onSuccess(closed -> world.trace.expect(
                             !wasSafe || !world.cell.isAlive(open.id()),
                             () -> "the cell keeps the closed session " + open.id()));
         }
@@ -124,7 +125,7 @@ final class Program {
     Future<Void> closeClient() {
         isClosed = true;
         return watch("closing the client", client.shutdown()).andThen(ignored -> {
-            if (dice.percent(50)) {
+            if (random.percent(50)) {
                 machine.after(0, loop::close);
             }
         });
@@ -144,7 +145,7 @@ final class Program {
             boolean passes = failure instanceof NoLeaderException
                     || failure instanceof OutcomeUnknownException
                     || Problems.isCode(failure, ProblemCode.UNAUTHENTICATED);
-            world.story.expect(
+            world.trace.expect(
                     !passes || isClosed, () -> name + ": " + what + " has no limit, but ends with " + failure);
         });
     }
@@ -152,14 +153,14 @@ final class Program {
     /** Completes after up to {@code mostMs}. The closing of recipes ends it early. */
     Future<Void> work(int mostMs) {
         Promise<Void> over = Promise.promise();
-        later(dice.between(0, world.isCalm() ? Math.min(mostMs, 500) : mostMs), over::tryComplete);
+        later(random.between(0, world.isCalm() ? Math.min(mostMs, 500) : mostMs), over::tryComplete);
         exposeTo(Kind.CLOSED_RECIPE, over.future(), over::tryComplete);
         return over.future();
     }
 
     /** The time for which a program keeps a lock: mostly short, but sometimes none, or longer than the deadline of a call. */
     Future<Void> work() {
-        return dice.percent(15) ? Future.succeededFuture() : work(dice.percent(10) ? 20_000 : 1_500);
+        return random.percent(15) ? Future.succeededFuture() : work(random.percent(10) ? 20_000 : 1_500);
     }
 
     /** The time for which a program keeps an election or the like. If the calm begins meanwhile, it lasts until the end. */
@@ -176,7 +177,7 @@ final class Program {
         return thread.done();
     }
 
-    /** Starts a thread that no bad moment interrupts. */
+    /** Starts a thread that no fault interrupts. */
     ProgramThread start(long delayMs, ProgramThread.Body body) {
         ProgramThread thread = new ProgramThread(machine, delayMs, this::afterTask, body);
         threads.add(thread);
@@ -184,7 +185,7 @@ final class Program {
         return thread;
     }
 
-    /** A bad moment of this kind runs {@code action}, unless {@code until} is complete by then. */
+    /** A fault of this kind runs {@code action}, unless {@code until} is complete by then. */
     void exposeTo(Kind kind, Future<?> until, Runnable action) {
         Exposure exposure = new Exposure(kind, until, action);
         exposures.add(exposure);
@@ -192,7 +193,7 @@ final class Program {
         strike(exposure);
     }
 
-    /** A spell has begun, which may hit what is going on already. */
+    /** A episode has begun, which may hit what is going on already. */
     void meet(Kind kind) {
         exposures.stream().filter(each -> each.kind() == kind).toList().forEach(this::strike);
     }
@@ -202,10 +203,10 @@ final class Program {
     }
 
     private void strike(Exposure exposure) {
-        if (world.weather.hit(name, moment -> moment.kind() == exposure.kind()) != null) {
-            later(dice.timeMs(3_000), () -> {
+        if (world.activeFaults.hit(name, fault -> fault.kind() == exposure.kind()) != null) {
+            later(random.timeMs(3_000), () -> {
                 if (!exposure.until().isComplete()) {
-                    world.story.tell(name, "meets " + exposure.kind());
+                    world.trace.tell(name, "meets " + exposure.kind());
                     exposure.action().run();
                 }
             });
@@ -214,7 +215,7 @@ final class Program {
 
     /** Programs act on threads of their own, where the client defers its work, and in handlers, where it does not. */
     private void later(int delayMs, Runnable action) {
-        boolean isOnLoop = dice.percent(40);
+        boolean isOnLoop = random.percent(40);
         machine.after(delayMs, isOnLoop ? () -> client.loop().execute(action) : action);
     }
 

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;

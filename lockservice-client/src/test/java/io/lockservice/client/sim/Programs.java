@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ final class Programs {
     void restart(Program program) {
         if (!program.isClosed()) {
             program.closeClient();
-            world.after(world.dice.timeMs(5_000), () -> {
+            world.after(world.random.timeMs(5_000), () -> {
                 if (!world.isCalm()) {
                     start(program.name);
                 }
@@ -50,7 +50,7 @@ final class Programs {
     private void beginOnceAccepted(Program program) {
         program.session()
                 .onSuccess(session -> recipes.forEach((recipe, rounds) -> {
-                    for (int strand = world.dice.between(1, rounds.maxStrands()); strand > 0; strand--) {
+                    for (int strand = world.random.between(1, rounds.maxStrands()); strand > 0; strand--) {
                         next(program, recipe, rounds, program.name + "-" + strand);
                     }
                 }))
@@ -65,12 +65,12 @@ final class Programs {
                                 Future.succeededFuture()
                                         .compose(ignored ->
                                                 rounds.round(program, strand).mapEmpty()))
-                        .onSuccess(ignored -> world.story.mark(recipe.name()))
+                        .onSuccess(ignored -> world.trace.mark(recipe.name()))
                         .onComplete(ignored -> next(program, recipe, rounds, strand)));
     }
 
     private void later(Program program, Runnable action) {
-        program.machine.after(1 + world.dice.timeMs(5_000), () -> {
+        program.machine.after(1 + world.random.timeMs(5_000), () -> {
             if (!world.isCalm() && !program.isClosed()) {
                 action.run();
             }

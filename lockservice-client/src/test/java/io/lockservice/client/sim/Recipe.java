@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 /** The recipes of the full client, and then those of {@code LockService}. */
 enum Recipe {

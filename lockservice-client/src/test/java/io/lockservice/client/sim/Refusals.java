@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.ProblemCode;

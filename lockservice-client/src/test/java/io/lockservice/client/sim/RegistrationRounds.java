@@ -1,11 +1,11 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
-import io.lockservice.client.moments.Moment.Kind;
 import io.lockservice.client.registry.Health;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.Service;
+import io.lockservice.client.sim.Fault.Kind;
 import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -64,7 +64,7 @@ final class RegistrationRounds implements Rounds {
                 inCell.put(id, json.getInteger("port"));
             }
         });
-        standing.forEach((registration, wanted) -> world.story.expect(
+        standing.forEach((registration, wanted) -> world.trace.expect(
                 !wanted.registry().equals(registries.get(wanted.program()))
                         || (registration.isRegistered()
                                 && Objects.equals(inCell.get(registration.id()), wanted.port())),
@@ -72,7 +72,7 @@ final class RegistrationRounds implements Rounds {
         for (Service copy : copies) {
             Map<String, Integer> seen = new TreeMap<>();
             copy.instances().forEach(each -> seen.put(each.id(), each.instance().port()));
-            world.story.expect(
+            world.trace.expect(
                     copy.isClosed() || seen.equals(inCell), () -> "a program sees " + seen + " instead of " + inCell);
         }
     }

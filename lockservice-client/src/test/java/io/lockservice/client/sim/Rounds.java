@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.vertx.core.Future;
 
@@ -16,6 +16,6 @@ interface Rounds {
         return 3;
     }
 
-    /** Checks what must hold when the bad moments are long over. */
+    /** Checks what must hold when the faults are long over. */
     default void expectSettled() {}
 }

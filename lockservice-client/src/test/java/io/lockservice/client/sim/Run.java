@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import java.util.EnumMap;
 import java.util.List;
@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 
-/** One seed: a storm of bad moments, a calm in which everything must settle, and the end of the programs. */
+/** One seed: a phase with faults, a calm in which everything must settle, and the end of the programs. */
 final class Run {
     /** Longer than the longest lease, the grace period and the longest pause between attempts together. */
     private static final int SETTLING_MS = 120_000;
@@ -26,26 +26,26 @@ final class Run {
     }
 
     /** Runs {@code seed} until its end or its first fault. */
-    static Story of(long seed) {
+    static Trace of(long seed) {
         return of(Plan.of(seed));
     }
 
-    static Story of(Plan plan) {
+    static Trace of(Plan plan) {
         Run run = new Run(plan);
-        Story story = run.world.story;
+        Trace trace = run.world.trace;
         Logger log = Logger.getLogger("io.lockservice");
         log.setUseParentHandlers(false);
-        log.addHandler(story);
+        log.addHandler(trace);
         try {
             run.play();
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            story.fault("a task has thrown " + e, e);
+            trace.fault("a task has thrown " + e, e);
         } finally {
-            log.removeHandler(story);
+            log.removeHandler(trace);
             log.setUseParentHandlers(true);
             run.programs.all().forEach(Program::abandonThreads);
         }
-        return story;
+        return trace;
     }
 
     private void play() {
@@ -55,9 +55,9 @@ final class Run {
         }
         Operator operator = new Operator(world);
         operator.restrictRoot();
-        Storm storm = prepare(operator);
+        FaultInjector injector = prepare(operator);
         World.PROGRAMS.forEach(programs::start);
-        pass(storm.lengthMs() + 1_000);
+        pass(injector.lengthMs() + 1_000);
 
         phase("calm");
         world.calm.complete();
@@ -77,7 +77,7 @@ final class Run {
         phase("the programs close their sessions");
         programs.all().forEach(Program::closeSession);
         eventually(() ->
-                world.story.expect(world.cell.sessions().isEmpty(), () -> "the cell keeps " + world.cell.sessions()));
+                world.trace.expect(world.cell.sessions().isEmpty(), () -> "the cell keeps " + world.cell.sessions()));
         programs.all().forEach(Program::closeClient);
         eventually(world.futures::expectNoneOpen);
     }
@@ -87,30 +87,30 @@ final class Run {
         do {
             pass(LOOK_MS);
             waitedMs += LOOK_MS;
-        } while (waitedMs < SETTLING_MS && !world.story.meets(expectations));
+        } while (waitedMs < SETTLING_MS && !world.trace.meets(expectations));
         expectations.run();
     }
 
-    private Storm prepare(Operator operator) {
+    private FaultInjector prepare(Operator operator) {
         Recipe first = plan.recipe();
-        Recipe second = world.dice.percent(25) ? world.dice.oneOf(List.of(Recipe.values())) : first;
+        Recipe second = world.random.percent(25) ? world.random.oneOf(List.of(Recipe.values())) : first;
         Stream.of(first, second).forEach(each -> recipes.computeIfAbsent(each, recipe -> recipe.rounds(world)));
-        Storm storm = new Storm(world, programs, operator);
-        plan.moments().forEach(storm::plan);
-        for (int more = world.dice.between(0, 6); more > 0; more--) {
-            storm.plan(world.dice.oneOf(Moment.ALL));
+        FaultInjector injector = new FaultInjector(world, programs, operator);
+        plan.faults().forEach(injector::plan);
+        for (int more = world.random.between(0, 6); more > 0; more--) {
+            injector.plan(world.random.oneOf(Fault.ALL));
         }
-        return storm;
+        return injector;
     }
 
     private void phase(String name) {
-        world.story.tell("run", name);
+        world.trace.tell("run", name);
     }
 
     /** The programs check their beliefs after each task. This checks them for programs that are paused, too. */
     private void pass(long ms) {
         for (long passedMs = 0; passedMs < ms; passedMs += STEP_MS) {
-            AssertionError fault = world.story.firstFault();
+            AssertionError fault = world.trace.firstFault();
             if (fault != null) {
                 throw fault;
             }

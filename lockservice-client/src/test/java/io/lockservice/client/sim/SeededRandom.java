@@ -1,13 +1,13 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import java.util.List;
 import java.util.SplittableRandom;
 
 /** The random decisions of a run. */
-final class Dice {
+final class SeededRandom {
     private final SplittableRandom random;
 
-    Dice(long seed) {
+    SeededRandom(long seed) {
         random = new SplittableRandom(seed);
     }
 

@@ -1,9 +1,9 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.client.coordination.DistributedSemaphore;
 import io.lockservice.client.coordination.PermitOptions;
 import io.lockservice.client.coordination.PermitRequest;
-import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.sim.Fault.Kind;
 import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 
@@ -14,10 +14,10 @@ final class SemaphoreRounds implements Rounds {
 
     @Override
     public Future<?> round(Program program, String strand) {
-        boolean isEndless = program.dice.percent(50);
+        boolean isEndless = program.random.percent(50);
         PermitOptions options = isEndless
                 ? PermitOptions.defaults()
-                : PermitOptions.defaults().waitAtMost(LockRounds.limit(program.dice));
+                : PermitOptions.defaults().waitAtMost(LockRounds.limit(program.random));
         return program.session()
                 .compose(session -> {
                     PermitRequest request =

@@ -1,12 +1,12 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.CellException;
 import io.lockservice.Hold;
 import io.lockservice.LockService;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.moments.Moment.Kind;
 import io.lockservice.client.service.LockServices;
 import io.lockservice.client.service.ServiceParts;
+import io.lockservice.client.sim.Fault.Kind;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ final class Service {
     final LockService api;
     final boolean startsInBackground;
 
-    private final Story story;
+    private final Trace trace;
     private final List<Hold> holds = new ArrayList<>();
     private boolean isClosing;
     private boolean isClosed;
@@ -44,14 +44,14 @@ final class Service {
 
     Service(Program program) {
         this.program = program;
-        this.story = program.world.story;
+        this.trace = program.world.trace;
         this.startsInBackground = !program.name.startsWith(World.PROGRAMS.get(0));
         this.api = LockServices.over(program.client, program.options, "", startsInBackground);
     }
 
     /** Makes a call in one of its two forms. An interrupt cancels either. */
     <T> T call(Blocking<T> blocking, Supplier<CompletableFuture<T>> async) throws InterruptedException {
-        return call(program.dice.percent(50) ? blocking : () -> await(async.get()));
+        return call(program.random.percent(50) ? blocking : () -> await(async.get()));
     }
 
     /** Returns or throws in the thread's turn. */
@@ -60,14 +60,14 @@ final class Service {
             return blocking.call();
         } catch (LockServiceException | IllegalStateException e) {
             ProgramThread.awaitTurn();
-            story.expect(e instanceof Cancelled, () -> "LockService throws what is no CellException: " + e);
+            trace.expect(e instanceof Cancelled, () -> "LockService throws what is no CellException: " + e);
             throw e;
         } finally {
             ProgramThread.awaitTurn();
         }
     }
 
-    /** Waits for a future of the service, which a bad moment may cancel. */
+    /** Waits for a future of the service, which a fault may cancel. */
     <T> T await(CompletableFuture<T> result) throws InterruptedException {
         // A thread that waited for the result itself could run the client's stages out of turn.
         Future<T> ended = Future.fromCompletionStage(result);
@@ -90,7 +90,7 @@ final class Service {
 
     /** A wait without a limit ends only with a refusal that lasts, or with the close. */
     void expectFinal(String what, CellException failure) {
-        story.expect(
+        trace.expect(
                 isClosing() || FINAL.contains(failure.code()),
                 () -> program.name + ": " + what + " has no limit, but ends with " + failure);
     }
@@ -104,12 +104,12 @@ final class Service {
     /** Closes on a thread that holds no lock, as a shutdown hook does. A Spring context ends the elections some time earlier. */
     void close() {
         isClosing = true;
-        boolean isSpring = program.dice.percent(50);
+        boolean isSpring = program.random.percent(50);
         if (isSpring) {
             var unused = ServiceParts.endElected(api);
             program.client.loop().execute(() -> isResigning = true);
         }
-        ProgramThread closer = program.start(isSpring ? program.dice.timeMs(30_000) : 0, thread -> {
+        ProgramThread closer = program.start(isSpring ? program.random.timeMs(30_000) : 0, thread -> {
             api.close();
             ProgramThread.awaitTurn();
             isClosed = true;
@@ -129,7 +129,7 @@ final class Service {
     }
 
     private void expectNoHoldIfClosed() {
-        story.expect(
+        trace.expect(
                 !isClosed || holds.stream().noneMatch(ServiceParts::isHeld),
                 () -> program.name + " has a hold that outlives its service");
     }

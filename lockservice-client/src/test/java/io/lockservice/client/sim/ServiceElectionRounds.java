@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.CellException;
 import io.lockservice.Hold;
@@ -20,9 +20,9 @@ final class ServiceElectionRounds implements Rounds {
 
     ServiceElectionRounds(World world) {
         this.world = world;
-        world.story.allowError("the leader's work for " + NAME + " failed");
+        world.trace.allowError("the leader's work for " + NAME + " failed");
         // The candidate judges the reason itself.
-        world.story.allowError("this program is no longer a candidate for " + NAME);
+        world.trace.allowError("this program is no longer a candidate for " + NAME);
     }
 
     @Override
@@ -40,7 +40,7 @@ final class ServiceElectionRounds implements Rounds {
 
     @Override
     public void expectSettled() {
-        world.story.expect(
+        world.trace.expect(
                 working.size() == (standing.isEmpty() ? 0 : 1)
                         && working.stream().allMatch(Hold::isHeld),
                 () -> NAME + " has " + standing.size() + " candidates, and work runs under " + working);
@@ -58,23 +58,23 @@ final class ServiceElectionRounds implements Rounds {
 
         void stand(ProgramThread thread) {
             LockOption[] options = {
-                LockOption.retryOnError(), LockOption.stopTimeout(Duration.ofMillis(program.dice.timeMs(30_000)))
+                LockOption.retryOnError(), LockOption.stopTimeout(Duration.ofMillis(program.random.timeMs(30_000)))
             };
             program.stand().onComplete(over -> thread.interrupt());
             try {
                 service.call(() -> elect(options));
-                world.story.expect(
+                world.trace.expect(
                         hasFinished || service.isClosing(),
                         () -> program.name + " is no candidate any more, without a reason");
             } catch (CellException failure) {
                 service.expectFinal("the candidacy", failure);
             } catch (InterruptedException e) {
-                world.story.tell(program.name, "has withdrawn");
+                world.trace.tell(program.name, "has withdrawn");
             }
         }
 
         private boolean elect(LockOption[] options) throws InterruptedException {
-            if (program.dice.percent(50)) {
+            if (program.random.percent(50)) {
                 service.api.elect(NAME, this, options);
             } else {
                 service.await(service.api.async().startCandidacy(NAME, this, options));

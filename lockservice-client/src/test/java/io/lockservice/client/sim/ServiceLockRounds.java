@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.CellException;
 import io.lockservice.Hold;
@@ -39,10 +39,10 @@ final class ServiceLockRounds {
         this.world = program.world;
         this.service = program.service();
         this.api = service.api;
-        this.limit = program.dice.percent(50) ? null : LockRounds.limit(program.dice);
+        this.limit = program.random.percent(50) ? null : LockRounds.limit(program.random);
         this.note = strand + " at " + world.time.elapsedMs();
         options.add(LockOption.note(note));
-        if (program.dice.percent(10)) {
+        if (program.random.percent(10)) {
             options.add(LockOption.lockDelay(Duration.ofSeconds(2)));
         }
     }
@@ -63,8 +63,8 @@ final class ServiceLockRounds {
     }
 
     private void useLock() throws InterruptedException {
-        String name = program.dice.oneOf(LOCKS.subList(0, 2));
-        boolean isShared = program.dice.percent(25);
+        String name = program.random.oneOf(LOCKS.subList(0, 2));
+        boolean isShared = program.random.percent(25);
         if (isShared) {
             options.add(LockOption.shared());
         }
@@ -86,8 +86,8 @@ final class ServiceLockRounds {
 
     private void useSeveral() throws InterruptedException {
         List<String> rotated = new ArrayList<>(LOCKS);
-        Collections.rotate(rotated, program.dice.between(0, 2));
-        List<String> names = rotated.subList(0, program.dice.between(2, 3));
+        Collections.rotate(rotated, program.random.between(0, 2));
+        List<String> names = rotated.subList(0, program.random.between(2, 3));
         LockOption[] all = options.toArray(LockOption[]::new);
         Duration wait = limit;
         Holding held = wait == null
@@ -107,7 +107,7 @@ final class ServiceLockRounds {
                 .findAny()
                 .ifPresentOrElse(
                         own -> world.beliefs.lock(program.name, name, own.token(), held::isReliedOn),
-                        () -> world.story.expect(
+                        () -> world.trace.expect(
                                 !ServiceParts.isHeld(held.hold) || world.beliefs.wasTaken(name),
                                 () -> held.hold + " lacks the lock of " + name));
     }
@@ -145,7 +145,7 @@ final class ServiceLockRounds {
             return service.call(blocking);
         } finally {
             long tookMs = world.time.elapsedMs() - startMs;
-            world.story.expect(
+            world.trace.expect(
                     limit == null || tookMs <= limit.toMillis() + OVERDUE_MS || !program.hasRunSince(startMs),
                     () -> program.name + " has waited " + tookMs + " ms with the limit " + limit);
         }
@@ -155,7 +155,7 @@ final class ServiceLockRounds {
         boolean isExcused = service.isClosing()
                 || !program.hasRunSince(world.time.elapsedMs())
                 || names.stream().anyMatch(world.beliefs::wasTaken);
-        world.story.expect(ServiceParts.isHeld(hold) || isExcused, () -> hold + " is lost on arrival");
+        world.trace.expect(ServiceParts.isHeld(hold) || isExcused, () -> hold + " is lost on arrival");
         return hold;
     }
 }

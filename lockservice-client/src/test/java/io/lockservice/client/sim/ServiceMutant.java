@@ -1,8 +1,8 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
-import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.sim.Fault.Kind;
 
-/** Wrong rules for {@code LockService}. Each names the recipe and the moment that show it, and the checker that must then complain. */
+/** Wrong rules for {@code LockService}. Each names the recipe and the fault that show it, and the checker that must then complain. */
 enum ServiceMutant {
     NO_TIME_TO_STOP(
             "service/ClientHold",
@@ -176,17 +176,17 @@ enum ServiceMutant {
     final String from;
     final String to;
     final Recipe recipe;
-    final Kind moment;
+    final Kind fault;
 
     /** A regular expression. */
     final String complaint;
 
-    ServiceMutant(String type, String from, String to, Recipe recipe, Kind moment, String complaint) {
+    ServiceMutant(String type, String from, String to, Recipe recipe, Kind fault, String complaint) {
         this.type = type;
         this.from = from;
         this.to = to;
         this.recipe = recipe;
-        this.moment = moment;
+        this.fault = fault;
         this.complaint = complaint;
     }
 }

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.Shards;
 import io.lockservice.client.virtual.Cell;
@@ -17,9 +17,9 @@ final class ServiceShardRounds implements Rounds {
 
     ServiceShardRounds(World world) {
         this.world = world;
-        world.story.allowError("the leader's work for " + DIRECTORY);
+        world.trace.allowError("the leader's work for " + DIRECTORY);
         // ownShards throws this refusal too.
-        world.story.allowError("cannot share the shards of " + DIRECTORY);
+        world.trace.allowError("cannot share the shards of " + DIRECTORY);
     }
 
     @Override
@@ -47,7 +47,7 @@ final class ServiceShardRounds implements Rounds {
                 program.name, DIRECTORY + "/group", () -> members.containsKey(member) && !service.isClosing());
         try {
             thread.await(program.work(10_000));
-            service.call(() -> service.await(member.setWeight(program.dice.between(1, 3))));
+            service.call(() -> service.await(member.setWeight(program.random.between(1, 3))));
             thread.await(program.stand());
         } finally {
             members.remove(member);
@@ -61,6 +61,6 @@ final class ServiceShardRounds implements Rounds {
                 .sorted()
                 .toList();
         boolean isWanted = !members.values().stream().allMatch(Service::isClosing);
-        world.story.expect(owned.equals(isWanted ? SHARDS : List.of()), () -> "the shards " + owned + " have owners");
+        world.trace.expect(owned.equals(isWanted ? SHARDS : List.of()), () -> "the shards " + owned + " have owners");
     }
 }

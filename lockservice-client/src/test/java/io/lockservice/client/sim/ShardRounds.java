@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.client.election.Leadership;
 import io.lockservice.client.shard.ShardOptions;
@@ -55,7 +55,7 @@ final class ShardRounds implements Rounds {
         program.watchEndless("joining", member.joined());
         return program.work(10_000)
                 .compose(ignored -> {
-                    program.watchEndless("changing the weight", member.setWeight(program.dice.between(1, 3)));
+                    program.watchEndless("changing the weight", member.setWeight(program.random.between(1, 3)));
                     return program.stand();
                 })
                 .compose(ignored -> {
@@ -71,6 +71,6 @@ final class ShardRounds implements Rounds {
                 .flatMap(member -> member.owned().keySet().stream())
                 .toList();
         boolean isWanted = !members.values().stream().allMatch(Program::isClosed);
-        world.story.expect(owned.size() == (isWanted ? SHARDS : 0), () -> "only the shards " + owned + " have owners");
+        world.trace.expect(owned.size() == (isWanted ? SHARDS : 0), () -> "only the shards " + owned + " have owners");
     }
 }

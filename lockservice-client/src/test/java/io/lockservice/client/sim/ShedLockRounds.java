@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.client.shedlock.FencedSimpleLock;
 import io.lockservice.client.shedlock.LockServiceLockProvider;
@@ -23,8 +23,8 @@ final class ShedLockRounds implements Rounds {
     public Future<?> round(Program program, String strand) {
         LockServiceLockProvider provider = providers.computeIfAbsent(
                 program, each -> LockServiceLockProvider.in(Cell.ROOT + "/tasks", each.client, each.name));
-        Duration atMost = Duration.ofSeconds(program.dice.oneOf(List.of(2, 10, 60)));
-        Duration atLeast = Duration.ofSeconds(program.dice.between(0, 2));
+        Duration atMost = Duration.ofSeconds(program.random.oneOf(List.of(2, 10, 60)));
+        Duration atLeast = Duration.ofSeconds(program.random.between(0, 2));
         return program.inThread(thread -> provider.lock(new LockConfiguration(Instant.now(), "task", atMost, atLeast))
                         .ifPresent(lock -> runTask(program, thread, (FencedSimpleLock) lock)))
                 .recover(failure ->
@@ -37,10 +37,10 @@ final class ShedLockRounds implements Rounds {
         program.world.beliefs.lock(program.name, first.name(), first.token(), () -> runs.get() && first.isHeld());
         Optional<SimpleLock> lock = Optional.of(first);
         try {
-            thread.sleep(program.dice.timeMs(3_000));
-            if (program.dice.percent(40)) {
+            thread.sleep(program.random.timeMs(3_000));
+            if (program.random.percent(40)) {
                 lock = first.extend(Duration.ofSeconds(8), Duration.ZERO);
-                thread.sleep(program.dice.timeMs(9_000));
+                thread.sleep(program.random.timeMs(9_000));
             }
         } finally {
             ProgramThread.awaitTurn();

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.client.virtual.VirtualTime;
 import java.util.ArrayDeque;
@@ -11,20 +11,20 @@ import java.util.concurrent.TimeUnit;
 /** The thread of a candidate, on virtual time. It runs its tasks in order, and now and then takes seconds to get to one. */
 final class SlowThread extends AbstractExecutorService {
     private final VirtualTime.Machine machine;
-    private final Dice dice;
+    private final SeededRandom random;
     private final Runnable afterEachTask;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean isShutdown;
 
-    SlowThread(VirtualTime.Machine machine, Dice dice, Runnable afterEachTask) {
+    SlowThread(VirtualTime.Machine machine, SeededRandom random, Runnable afterEachTask) {
         this.machine = machine;
-        this.dice = dice;
+        this.random = random;
         this.afterEachTask = afterEachTask;
     }
 
     /** How long a task waits for its thread. */
-    static int delayMs(Dice dice) {
-        return dice.timeMs(dice.percent(10) ? 5_000 : 100);
+    static int delayMs(SeededRandom random) {
+        return random.timeMs(random.percent(10) ? 5_000 : 100);
     }
 
     @Override
@@ -33,7 +33,7 @@ final class SlowThread extends AbstractExecutorService {
             throw new RejectedExecutionException("the thread has ended");
         }
         tasks.add(task);
-        machine.after(delayMs(dice), () -> {
+        machine.after(delayMs(random), () -> {
             tasks.remove().run();
             afterEachTask.run();
         });

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.client.election.LeaderLatch;
 import io.lockservice.client.election.Leadership;
@@ -18,7 +18,7 @@ final class Terms {
     }
 
     void begin(Leadership leadership) {
-        program.world.story.expect(!isLeading, () -> program.name + " was elected twice for " + what);
+        program.world.trace.expect(!isLeading, () -> program.name + " was elected twice for " + what);
         isLeading = true;
         believe(leadership);
     }
@@ -45,7 +45,7 @@ final class Terms {
     }
 
     void end() {
-        program.world.story.expect(isLeading, () -> program.name + " was told to stop " + what + ", but does not lead");
+        program.world.trace.expect(isLeading, () -> program.name + " was told to stop " + what + ", but does not lead");
         isLeading = false;
     }
 
@@ -54,7 +54,7 @@ final class Terms {
     }
 
     void expectStopped() {
-        program.world.story.expect(
+        program.world.trace.expect(
                 !isLeading(), () -> program.name + " has closed " + what + ", but was not told to stop");
     }
 }

@@ -1,6 +1,6 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
-import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.sim.Fault.Kind;
 import io.lockservice.client.threadlock.LostLockException;
 import io.lockservice.client.threadlock.ThreadLock;
 import io.lockservice.client.threadlock.ThreadLocks;
@@ -19,7 +19,7 @@ final class ThreadLockRounds implements Rounds {
 
     @Override
     public Future<?> round(Program program, String strand) {
-        if (program.dice.percent(30)) {
+        if (program.random.percent(30)) {
             return program.session().compose(session -> use(program, ThreadLocks.with(session)));
         }
         return use(program, own.computeIfAbsent(program, each -> ThreadLocks.with(each.client, each.options)));
@@ -28,7 +28,7 @@ final class ThreadLockRounds implements Rounds {
     private Future<Void> use(Program program, ThreadLocks locks) {
         Future<Void> used = program.inThread(thread -> {
             ThreadLock lock = locks.lock(NAME);
-            if (locked(lock, program.dice.between(1, 4))) {
+            if (locked(lock, program.random.between(1, 4))) {
                 hold(program, thread, lock);
             }
         });
@@ -44,8 +44,8 @@ final class ThreadLockRounds implements Rounds {
         ProgramThread.awaitTurn();
         long token = lock.held().token();
         program.world.beliefs.lock(program.name, NAME, token, () -> lock.token().equals(OptionalLong.of(token)));
-        thread.sleep(program.dice.timeMs(program.world.isCalm() ? 500 : 5_000));
-        if (program.dice.percent(30)) {
+        thread.sleep(program.random.timeMs(program.world.isCalm() ? 500 : 5_000));
+        if (program.random.percent(30)) {
             // After a loss this throws, and ends the hold.
             lock.hold().close();
         }

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.client.virtual.VirtualTime;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.logging.LogRecord;
 import org.jspecify.annotations.Nullable;
 
 /** What happened in a run, and the first thing that went wrong. It takes in the log of the client, too. */
-final class Story extends Handler {
+final class Trace extends Handler {
     private static final int MAX_LINES = 50_000;
 
     private final VirtualTime time;
@@ -24,7 +24,7 @@ final class Story extends Handler {
     private boolean isTrial;
     private boolean isMet;
 
-    Story(VirtualTime time) {
+    Trace(VirtualTime time) {
         this.time = time;
     }
 

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.api.LockMode;
 import io.lockservice.client.Pending;
@@ -7,7 +7,7 @@ import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.HeldLocks;
 import io.lockservice.client.lock.LockSteps;
-import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.sim.Fault.Kind;
 import io.lockservice.client.txn.Guard;
 import io.lockservice.client.txn.Step;
 import io.lockservice.client.txn.Transaction;
@@ -22,30 +22,31 @@ final class TransactionRounds implements Rounds {
 
     @Override
     public Future<?> round(Program program, String strand) {
-        if (program.dice.percent(15)) {
+        if (program.random.percent(15)) {
             return plain.round(program, strand);
         }
         return program.session()
-                .compose(session -> cancellable(program, "the locks of " + strand, acquire(program.dice, session)))
+                .compose(session -> cancellable(program, "the locks of " + strand, acquire(program.random, session)))
                 .compose(locks -> {
                     locks.forEach(lock -> program.world.beliefs.lock(program.name, lock));
                     return program.work().compose(ignored -> release(program, locks));
                 });
     }
 
-    private static Pending<List<HeldLock>> acquire(Dice dice, Session session) {
-        List<String> names = List.of(name(dice.between(2, 3)), name(1));
-        if (dice.percent(30)) {
+    private static Pending<List<HeldLock>> acquire(SeededRandom random, Session session) {
+        List<String> names = List.of(name(random.between(2, 3)), name(1));
+        if (random.percent(30)) {
             return DistributedLock.of(session)
-                    .acquireAllAsync(names, LockRounds.options(dice).withMode(mode(dice)))
+                    .acquireAllAsync(names, LockRounds.options(random).withMode(mode(random)))
                     .map(HeldLocks::all);
-        } else if (dice.percent(20)) {
+        } else if (random.percent(20)) {
             return DistributedLock.of(session).tryAcquireAllAsync(names).map(HeldLocks::all);
         }
-        List<Step<HeldLock>> then =
-                names.stream().map(name -> LockSteps.acquire(name, mode(dice))).toList();
-        List<Step<HeldLock>> otherwise = List.of(dice.oneOf(then));
-        return Transaction.when(guard(dice))
+        List<Step<HeldLock>> then = names.stream()
+                .map(name -> LockSteps.acquire(name, mode(random)))
+                .toList();
+        List<Step<HeldLock>> otherwise = List.of(random.oneOf(then));
+        return Transaction.when(guard(random))
                 .then(then)
                 .otherwise(otherwise)
                 .commit(session)
@@ -55,17 +56,17 @@ final class TransactionRounds implements Rounds {
 
     /** A lock that the transaction has left stays for a while, so that a late release would be noticed. */
     private static Future<?> release(Program program, List<HeldLock> locks) {
-        Future<?> transaction = program.dice.percent(30)
+        Future<?> transaction = program.random.percent(30)
                 ? Future.succeededFuture()
                 : cancellable(
                                 program,
                                 "the release in a transaction",
-                                Transaction.when(guard(program.dice))
+                                Transaction.when(guard(program.random))
                                         .then(locks.stream()
                                                 .map(LockSteps::release)
                                                 .toList())
                                         .commit(locks.get(0).session()))
-                        .onSuccess(result -> program.world.story.expect(
+                        .onSuccess(result -> program.world.trace.expect(
                                 !result.succeeded() || locks.stream().allMatch(HeldLock::isOver),
                                 () -> "a transaction has released " + locks + ", but not all are over"))
                         .transform(ignored -> program.work(1_500));
@@ -74,7 +75,7 @@ final class TransactionRounds implements Rounds {
     }
 
     private static <T> Future<T> cancellable(Program program, String what, Pending<T> call) {
-        if (program.dice.percent(50)) {
+        if (program.random.percent(50)) {
             program.exposeTo(Kind.CANCEL, call.future(), call::cancel);
             return program.watch(what, call.future());
         }
@@ -87,11 +88,11 @@ final class TransactionRounds implements Rounds {
         return Cell.ROOT + "/lock" + number;
     }
 
-    private static LockMode mode(Dice dice) {
-        return dice.percent(40) ? LockMode.SHARED : LockMode.EXCLUSIVE;
+    private static LockMode mode(SeededRandom random) {
+        return random.percent(40) ? LockMode.SHARED : LockMode.EXCLUSIVE;
     }
 
-    private static Guard guard(Dice dice) {
-        return dice.percent(75) ? Guard.exists(Cell.ROOT) : Guard.absent(Cell.ROOT);
+    private static Guard guard(SeededRandom random) {
+        return random.percent(75) ? Guard.exists(Cell.ROOT) : Guard.absent(Cell.ROOT);
     }
 }

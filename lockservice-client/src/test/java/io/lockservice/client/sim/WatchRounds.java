@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -44,7 +44,7 @@ final class WatchRounds implements Rounds {
 
     WatchRounds(World world) {
         this.world = world;
-        hasOldCell = world.dice.percent(50);
+        hasOldCell = world.random.percent(50);
         change();
     }
 
@@ -55,8 +55,8 @@ final class WatchRounds implements Rounds {
         }
         // The listeners of some are slow.
         Executor executor =
-                program.dice.percent(30) ? task -> program.machine.after(program.dice.timeMs(3_000), task) : null;
-        return switch (program.dice.between(1, 5)) {
+                program.random.percent(30) ? task -> program.machine.after(program.random.timeMs(3_000), task) : null;
+        return switch (program.random.between(1, 5)) {
             case 1, 2 -> copy(program, executor);
             case 3, 4 -> watch(program, executor);
             default -> ephemeral(program, strand);
@@ -69,15 +69,15 @@ final class WatchRounds implements Rounds {
     }
 
     private void change() {
-        Dice dice = world.dice;
-        String directory = ROOT + "/d" + dice.between(1, 2);
-        String file = (dice.percent(50) ? ROOT : directory) + "/f" + dice.between(1, 3);
+        SeededRandom random = world.random;
+        String directory = ROOT + "/d" + random.between(1, 2);
+        String file = (random.percent(50) ? ROOT : directory) + "/f" + random.between(1, 3);
         String text = "version " + ++versions;
-        switch (dice.between(1, 12)) {
+        switch (random.between(1, 12)) {
             case 1 -> world.cell.delete(file);
             case 2 ->
                 world.cell.operate(
-                        new Request.DeleteNode(Cell.name(dice.percent(20) ? ROOT : directory), true, Condition.NONE));
+                        new Request.DeleteNode(Cell.name(random.percent(20) ? ROOT : directory), true, Condition.NONE));
             case 3, 4, 5 ->
                 world.cell.operate(
                         new Request.Transaction(List.of(), List.of(write(LEFT, text), write(RIGHT, text)), List.of()));
@@ -85,7 +85,7 @@ final class WatchRounds implements Rounds {
         }
         if (!world.isCalm()) {
             // Bursts overtake loads and reads.
-            world.after(dice.percent(70) ? dice.between(0, 4) : dice.between(0, 3_000), this::change);
+            world.after(random.percent(70) ? random.between(0, 4) : random.between(0, 3_000), this::change);
         }
     }
 
@@ -114,12 +114,12 @@ final class WatchRounds implements Rounds {
         Map<String, Contents> told = new TreeMap<>();
         AtomicLong revision = new AtomicLong(-1);
         cache.addListener(update -> {
-            world.story.expect(
+            world.trace.expect(
                     update.revision() > revision.getAndSet(update.revision()), () -> "a copy goes back to " + update);
             for (NodeChange change : update.changes()) {
                 Contents before =
                         change.after() == null ? told.remove(change.name()) : told.put(change.name(), change.after());
-                world.story.expect(
+                world.trace.expect(
                         version(before).equals(version(change.before()))
                                 && !version(before).equals(version(change.after())),
                         () -> change + " comes after " + before);
@@ -127,10 +127,10 @@ final class WatchRounds implements Rounds {
             Map<String, String> copied = new TreeMap<>();
             cache.snapshot().forEach((name, node) -> copied.put(name, version(node)));
             Map<String, String> then = versionsAt(update.revision());
-            world.story.expect(
+            world.trace.expect(
                     copied.equals(then),
                     () -> "a copy has " + copied + " at " + update.revision() + " instead of " + then);
-            world.story.expect(
+            world.trace.expect(
                     cache.get(LEFT).map(Contents::text).equals(cache.get(RIGHT).map(Contents::text)),
                     () -> "a copy has half a transaction");
         });
@@ -139,7 +139,7 @@ final class WatchRounds implements Rounds {
                     for (Map<String, Contents> nodes : List.of(told, cache.snapshot())) {
                         Map<String, String> texts = new TreeMap<>();
                         nodes.forEach((name, node) -> texts.put(name, node.text()));
-                        world.story.expect(
+                        world.trace.expect(
                                 texts.equals(world.cell.tree(ROOT)),
                                 () -> "a copy has " + texts + " instead of " + world.cell.tree(ROOT));
                     }
@@ -167,14 +167,14 @@ final class WatchRounds implements Rounds {
     }
 
     private Future<?> watch(Program program, @Nullable Executor executor) {
-        AtomicLong position = new AtomicLong(program.dice.between(0, (int) world.cell.revision()));
+        AtomicLong position = new AtomicLong(program.random.between(0, (int) world.cell.revision()));
         WatchOptions options = WatchOptions.tree().since(position.get());
         WatchListener listener = new WatchListener() {
             @Override
             public void changed(List<WatchEvent> events) {
                 long revision = events.get(0).revision();
                 List<String> due = events(position.getAndSet(revision), revision);
-                world.story.expect(
+                world.trace.expect(
                         events.stream().map(WatchEvent::toString).toList().equals(due),
                         () -> "a watch gets " + events + " instead of " + due);
                 events.forEach(WatchRounds.this::expectContent);
@@ -182,7 +182,7 @@ final class WatchRounds implements Rounds {
 
             @Override
             public void missed(Gap gap) {
-                world.story.expect(
+                world.trace.expect(
                         !gap.isOtherCell() && gap.revision() >= position.getAndSet(gap.revision()),
                         () -> "a wrong " + gap);
             }
@@ -192,7 +192,7 @@ final class WatchRounds implements Rounds {
         program.watch("starting the watch", watch.start());
         return stand(program, () -> {
                     List<String> due = events(position.get(), Long.MAX_VALUE);
-                    world.story.expect(due.isEmpty(), () -> "a watch lacks " + due);
+                    world.trace.expect(due.isEmpty(), () -> "a watch lacks " + due);
                 })
                 .compose(ignored -> program.watch("closing the watch", watch.shutdown()));
     }
@@ -211,7 +211,7 @@ final class WatchRounds implements Rounds {
                 && now.kind() == NodeKind.FILE
                 && now.equals(event.stat())
                 && event.type() != Event.Type.NODE_DELETED) {
-            world.story.expect(
+            world.trace.expect(
                     world.cell.text(event.name()).equals(event.text()), () -> event + " has the text " + event.text());
         }
     }

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.sim;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.ProblemCode;
@@ -16,14 +16,14 @@ final class World {
     static final List<String> PROGRAMS = List.of("p1", "p2", "p3");
 
     final VirtualTime time = new VirtualTime();
-    final Story story = new Story(time);
-    final Dice dice;
-    final Weather weather;
+    final Trace trace = new Trace(time);
+    final SeededRandom random;
+    final ActiveFaults activeFaults;
     final Cell cell;
     final Beliefs beliefs;
-    final Futures futures = new Futures(story);
+    final Futures futures = new Futures(trace);
 
-    /** Completes when the bad moments are over. No round begins after that. */
+    /** Completes when the faults are over. No round begins after that. */
     final Promise<Void> calm = Promise.promise();
 
     /** Completes when the programs are to give back what they keep until it is closed. */
@@ -33,17 +33,17 @@ final class World {
     private long lastArrivalMs;
 
     World(long seed) {
-        dice = new Dice(seed);
-        weather = new Weather(dice, story);
-        cell = new Cell(time, dice::seed, this::refusal);
-        beliefs = new Beliefs(cell, story);
+        random = new SeededRandom(seed);
+        activeFaults = new ActiveFaults(random, trace);
+        cell = new Cell(time, random::seed, this::refusal);
+        beliefs = new Beliefs(cell, trace);
     }
 
     private Cell.@Nullable Refusal refusal(ClientCall call, StateMachine state) {
-        Moment moment =
-                weather.hit(call.principal(), each -> each.code() != null && Refusals.fits(each.code(), call, state));
-        ProblemCode code = moment == null ? null : moment.code();
-        return code == null ? null : new Cell.Refusal(code, Refusals.leavesOutcomeOpen(code) && dice.percent(50));
+        Fault fault = activeFaults.hit(
+                call.principal(), each -> each.code() != null && Refusals.fits(each.code(), call, state));
+        ProblemCode code = fault == null ? null : fault.code();
+        return code == null ? null : new Cell.Refusal(code, Refusals.leavesOutcomeOpen(code) && random.percent(50));
     }
 
     /** A timer that no pause of a process delays. */

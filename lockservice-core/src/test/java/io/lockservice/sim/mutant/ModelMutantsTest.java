@@ -23,7 +23,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
 /** Each rule of the models in {@code src/test/spin} has a mutant. Those that {@link Mutants} lacks are here, each with its test. */
 final class ModelMutantsTest {
     private static final Path OF_CLIENT =
-            Path.of("../lockservice-client/src/test/java/io/lockservice/client/moments/MomentsMutantsTest.java");
+            Path.of("../lockservice-client/src/test/java/io/lockservice/client/sim/ClientMutantsTest.java");
 
     /** {@code test} is a class below {@code io.lockservice}, and {@code method} is its test that must fail. */
     record Caught(String test, String method, Mutant mutant) {}

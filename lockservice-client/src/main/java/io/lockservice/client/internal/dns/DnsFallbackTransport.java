@@ -1,4 +1,4 @@
-package io.lockservice.client.engine;
+package io.lockservice.client.internal.dns;
 
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends calls to an IP address of a host name while the name itself does not work: its name server is silent, or its first IP address is
- * down. Vert.x looks a name up for each connection, takes only one of its IP addresses, and opens a WebSocket only by name. So a detour uses
+ * down. Vert.x looks a name up for each connection, takes only one of its IP addresses, and opens a WebSocket only by name. So a fallback uses
  * HTTP, and ends once the name serves again.
  *
- * <p>HTTP needs more connections, which an overloaded replica must be spared. So a name with one IP address gets a detour only if plain TCP
+ * <p>HTTP needs more connections, which an overloaded replica must be spared. So a name with one IP address gets a fallback only if plain TCP
  * connects sooner without the name. Confined to the loop.
  */
-public final class Detours implements Transport {
+public final class DnsFallbackTransport implements Transport {
     /** The lead that the name, and then each IP address, has over the next. */
     private static final long LEAD_MS = 300;
 
@@ -53,7 +53,7 @@ public final class Detours implements Transport {
     private volatile boolean isClosed;
 
     /** Closing {@code byName} must close {@code byIp} too. */
-    public Detours(Loop loop, Transport byName, IpTransport byIp, HostLookups hosts) {
+    public DnsFallbackTransport(Loop loop, Transport byName, IpTransport byIp, HostLookups hosts) {
         this.loop = loop;
         this.byName = byName;
         this.byIp = byIp;
@@ -116,9 +116,9 @@ public final class Detours implements Transport {
         private final Address address;
 
         /** The IP address that calls use; null while they use the name. */
-        private volatile @Nullable String detour;
+        private volatile @Nullable String fallbackIp;
 
-        /** Whether no call was sent since the name has ended a detour. An attempt that is late then is no reason to leave the name. */
+        /** Whether no call was sent since the name has ended a fallback. An attempt that is late then is no reason to leave the name. */
         private boolean hasJustReturned;
 
         private int turn;
@@ -131,23 +131,23 @@ public final class Detours implements Transport {
 
         Future<Response> send(Call call) {
             hasJustReturned = false;
-            String ip = detour;
+            String ip = fallbackIp;
             if (ip != null && hasPassed(RETURN_PAUSE_MS, triedNameNanos)) {
                 tryName(call);
             }
             Future<Response> sent = ip == null ? sendByName(call) : byIp.send(call, ip);
             return sent.onFailure(failure -> loop.execute(() -> {
-                if (failure instanceof NotSentException && Objects.equals(ip, detour)) {
-                    detour = null;
+                if (failure instanceof NotSentException && Objects.equals(ip, fallbackIp)) {
+                    fallbackIp = null;
                     search();
                 }
             }));
         }
 
-        /** An answer shows that the name serves, also if it was so late that a detour has begun. */
+        /** An answer shows that the name serves, also if it was so late that a fallback has begun. */
         private Future<Response> sendByName(Call call) {
             return byName.send(call).onSuccess(response -> {
-                if (detour != null && !Call.isStale(call.path())) {
+                if (fallbackIp != null && !Call.isStale(call.path())) {
                     Verdict verdict = response.verdict(call.path());
                     if (verdict == Verdict.DONE || verdict == Verdict.REFUSED) {
                         loop.execute(() -> {
@@ -163,7 +163,7 @@ public final class Detours implements Transport {
         void reopen() {
             List<InetAddress> ips = IpTransport.ofSeparateMachines(hosts.addresses(address.host()));
             if (ips.size() > 1) {
-                // The name may have other IP addresses by now. Java caches lookups, so a detour that fails also tries
+                // The name may have other IP addresses by now. Java caches lookups, so a fallback that fails also tries
                 // the name.
                 lookUp();
                 triedNameNanos = loop.nanoTime() - TimeUnit.MILLISECONDS.toNanos(RETURN_PAUSE_MS);
@@ -175,10 +175,10 @@ public final class Detours implements Transport {
         }
 
         private void take(@Nullable String ip) {
-            if (detour == null) {
+            if (fallbackIp == null) {
                 triedNameNanos = loop.nanoTime();
             }
-            detour = ip;
+            fallbackIp = ip;
         }
 
         /** Takes the first that connects of the name and its IP addresses. */

@@ -1,4 +1,4 @@
-package io.lockservice.client.engine;
+package io.lockservice.client.internal.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,6 +9,7 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
+import io.lockservice.client.engine.Failover;
 import io.lockservice.client.internal.HostLookups;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client has one host name, which fails in several ways. On virtual time, without any socket. */
-final class DetoursTest {
+final class DnsFallbackTransportTest {
     private static final String NAME = "cell.test";
     private static final Operation READ = Operation.get("/v1/nodes/ls/local");
 
@@ -108,7 +109,8 @@ final class DetoursTest {
         Network network = new Network();
         return ClientFixture.client(
                 machine,
-                new Detours(machine, network, network, new HostLookups(name -> lookUp(ips), Runnable::run, () -> {})),
+                new DnsFallbackTransport(
+                        machine, network, network, new HostLookups(name -> lookUp(ips), Runnable::run, () -> {})),
                 ClientOptions.of(NAME + ":1").followLeader(false),
                 new Failover.Chance(new Random(1), "client."));
     }
@@ -159,7 +161,7 @@ final class DetoursTest {
     }
 
     @Test
-    void aLateAnswerByTheNameEndsTheDetour() {
+    void aLateAnswerByTheNameEndsTheFallback() {
         LockServiceClient client = client(3);
         fixture.network.latencyMs(700);
         client.execute(READ);
@@ -173,7 +175,7 @@ final class DetoursTest {
     }
 
     @Test
-    void aReplicaThatIsOnlyLateCausesNoDetour() {
+    void aReplicaThatIsOnlyLateCausesNoFallback() {
         fixture.network.latencyMs(4_000);
         Future<Response> read = client(1).execute(READ);
         fixture.time.advanceMs(4_100);
