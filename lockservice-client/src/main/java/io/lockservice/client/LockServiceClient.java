@@ -4,7 +4,6 @@ import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.credentials.Renewal;
 import io.lockservice.client.engine.Attempts;
-import io.lockservice.client.internal.dns.DnsFallbackTransport;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.engine.Settings;
 import io.lockservice.client.internal.Closing;
@@ -12,6 +11,7 @@ import io.lockservice.client.internal.DaemonThreads;
 import io.lockservice.client.internal.HostLookups;
 import io.lockservice.client.internal.RefusedFences;
 import io.lockservice.client.internal.Retries;
+import io.lockservice.client.internal.dns.DnsFallbackTransport;
 import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.client.internal.log.MacDnsWarning;
 import io.lockservice.client.internal.log.PlainLog;
@@ -132,7 +132,7 @@ public final class LockServiceClient implements AutoCloseable {
         this.closing = new Closing(
                 this.loop,
                 failover.retries().operationTimeoutMs(),
-                failover.retries()::patienceMs,
+                failover.retries().connection()::patienceMs,
                 ownedVertx != null || ownedThreadLoop != null);
         this.host = options.host();
     }
@@ -160,7 +160,7 @@ public final class LockServiceClient implements AutoCloseable {
     public static LockServiceClient timed(Supplier<LockServiceClient> start) {
         long startNanos = System.nanoTime();
         LockServiceClient client = start.get();
-        client.retries().startTook(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+        client.retries().connection().startTook(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
         return client;
     }
 
@@ -487,7 +487,7 @@ public final class LockServiceClient implements AutoCloseable {
                 if (session.hasUnfinishedWork()) {
                     // After its wait for the work, a recipe releases the locks that are not in use.
                     long workMs = Math.max(settings.operationTimeoutMs(), closing.workLeftMs());
-                    leftMs = Math.max(leftMs, workMs + retries().patienceMs());
+                    leftMs = Math.max(leftMs, workMs + retries().connection().patienceMs());
                 } else {
                     session.stopRenewal();
                 }

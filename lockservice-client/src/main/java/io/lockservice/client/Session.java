@@ -531,7 +531,7 @@ public final class Session {
     }
 
     private String describeRenewalFailure() {
-        String identity = client.retries().becauseOfIdentity();
+        String identity = client.retries().connection().becauseOfIdentity();
         return lastKeepAliveFailure == null || !identity.isEmpty()
                 ? identity
                 : "; the last one failed: " + lastKeepAliveFailure.getMessage();

@@ -55,7 +55,9 @@ final class SilentReplicasTest {
     private void assertNoCommandIsStopped(Session session, long forMs) {
         for (long ms = 0; ms < forMs; ms += 50) {
             fixture.time.advanceMs(50);
-            assertTrue(session.remainingMs() > ClientFixture.STOP_MARGIN_MS, session.remainingMs() + " ms are left after " + ms + " ms");
+            assertTrue(
+                    session.remainingMs() > ClientFixture.STOP_MARGIN_MS,
+                    session.remainingMs() + " ms are left after " + ms + " ms");
         }
     }
 
@@ -64,7 +66,7 @@ final class SilentReplicasTest {
     void onlyTheFirstCallAfterASlowStartOutlastsItsTimeout(long startMs) {
         fixture.network.latencyMs(14_000);
         LockServiceClient client = client();
-        client.retries().startTook(startMs);
+        client.retries().connection().startTook(startMs);
         Future<Response> first = client.execute(READ);
         fixture.time.advanceMs(30_000);
         assertEquals(startMs > 2_000, first.succeeded());
@@ -128,7 +130,8 @@ final class SilentReplicasTest {
         silence(0, 1);
         for (int ms = 0; ms < 20_000; ms += 50) {
             fixture.time.advanceMs(50);
-            sessions.forEach(each -> assertTrue(ClientFixture.result(each).remainingMs() > ClientFixture.STOP_MARGIN_MS));
+            sessions.forEach(
+                    each -> assertTrue(ClientFixture.result(each).remainingMs() > ClientFixture.STOP_MARGIN_MS));
         }
     }
 

@@ -275,6 +275,16 @@ public sealed interface Request {
         public Acquire withLockDelayMs(long delayMs) {
             return new Acquire(name, mode, waitMs, keepPlace, create, note, delayMs, reclaim);
         }
+
+        /** Returns a copy with another wait. */
+        public Acquire withWaitMs(long ms) {
+            return new Acquire(name, mode, ms, keepPlace, create, note, lockDelayMs, reclaim);
+        }
+
+        /** Returns a request that takes over this request's queue entry, and gives the entry up after {@code ms}. It creates no node. */
+        public Acquire asLastWait(long ms) {
+            return new Acquire(name, mode, ms, false, LockCreation.NEVER, note, lockDelayMs, null);
+        }
     }
 
     /** Releases the lock that the call's session holds, or removes its queue entry. */

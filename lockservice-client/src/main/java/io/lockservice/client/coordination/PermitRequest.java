@@ -196,10 +196,10 @@ public final class PermitRequest extends PendingLock {
     /** A request that is not in the queue has not learnt yet whether a permit is free. It goes on while the cell answers this client. */
     private void onWaitOver(long answersBefore) {
         Retries retries = session.client().retries();
-        long answers = retries.answers();
+        long answers = retries.connection().answers();
         if (isNotYetQueued() && answers != answersBefore) {
             isWaitOver = true;
-            waitTimer = loop.after(retries.patienceMs(), () -> onWaitOver(answers));
+            waitTimer = loop.after(retries.connection().patienceMs(), () -> onWaitOver(answers));
         } else {
             endAsBusy();
         }
@@ -215,7 +215,10 @@ public final class PermitRequest extends PendingLock {
                                 ? busy(holders.result())
                                 : new WaitResult.NoResponse(
                                         "the cell did not answer in time whether a permit of " + name + " is free"
-                                                + session.client().retries().becauseOfIdentity()),
+                                                + session.client()
+                                                        .retries()
+                                                        .connection()
+                                                        .becauseOfIdentity()),
                         null));
     }
 

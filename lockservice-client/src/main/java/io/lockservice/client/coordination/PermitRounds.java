@@ -172,7 +172,7 @@ final class PermitRounds {
     }
 
     private void failed(PermitRequest request, Throwable failure) {
-        if (request.hasZeroWait() || !retries.goesOn(failure)) {
+        if (request.hasZeroWait() || !retries.isRetryable(failure)) {
             request.fail(failure);
         } else if (request.equals(arrived.get(0))) {
             // One line is enough for all requests.

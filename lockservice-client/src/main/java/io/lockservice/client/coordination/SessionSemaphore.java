@@ -93,7 +93,7 @@ final class SessionSemaphore {
                         : Future.failedFuture(new NoLeaderException(
                                 "unreachable",
                                 "the cell did not answer in time how many permits " + nodes.name() + " has"
-                                        + retries.becauseOfIdentity(),
+                                        + retries.connection().becauseOfIdentity(),
                                 null)));
     }
 

@@ -174,7 +174,7 @@ public final class Waiting<T> {
     }
 
     private void retryOrFail(Throwable failure) {
-        if (client.retries().goesOn(failure)) {
+        if (client.retries().isRetryable(failure)) {
             failures++;
             client.retries().report(LOG, description + " goes on", failure, failures);
             loop.after(client.retries().pauseMs(failures), this::checkCondition);

@@ -228,7 +228,7 @@ public final class Attempts {
     private void next(Attempt attempt, long atLeastMs) {
         int beyondFirstRound = tried - failover.endpoints().size() + 1;
         if (beyondFirstRound > 0 && open.isEmpty()) {
-            failover.retries().metOutage(lastFailure);
+            failover.retries().connection().metOutage(lastFailure);
         }
         long pauseMs = pauses.delayMs(beyondFirstRound > 0 ? Math.max(beyondFirstRound, failover.outageFailures()) : 0);
         pauseMs = Math.max(atLeastMs, failover.cell().pauseMs(pauseMs));
@@ -283,7 +283,7 @@ public final class Attempts {
 
     /** A caller that repeats a write to learn its outcome would only ask again, without a pause. */
     private boolean waitsForIdentity() {
-        return failover.retries().expectsToken() || operation.timing().firstSentNanos() != null;
+        return failover.retries().connection().expectsToken() || operation.timing().firstSentNanos() != null;
     }
 
     /** Sends the next attempt. */
@@ -403,7 +403,7 @@ public final class Attempts {
             long ms = TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - last.sentNanos);
             lastFailure = new TimeoutException(last.address + " did not answer within " + ms + " ms");
         }
-        failover.retries().metOutage(lastFailure);
+        failover.retries().connection().metOutage(lastFailure);
         giveUp();
     }
 
@@ -455,7 +455,7 @@ public final class Attempts {
         }
         boolean isNotAReplica = response.status() == UNAUTHORIZED;
         if (!isNotAReplica && (verdict == Verdict.DONE || verdict == Verdict.REFUSED)) {
-            failover.retries().answered(attempt.tookMs());
+            failover.retries().connection().answered(attempt.tookMs());
             // This operation does not follow the client if its own response makes the client leave.
             latest = attempt;
             failover.served(attempt, response);
@@ -519,8 +519,8 @@ public final class Attempts {
         }
         refusedIdentity = refusal;
         askedInRound.add(attempt.address);
-        failover.retries().identityRefused(refusal);
-        if (failover.retries().wasAccepted()) {
+        failover.retries().connection().identityRefused(refusal);
+        if (failover.retries().connection().wasAccepted()) {
             failover.retries().report(LOG, attempt.address + " no longer accepts this client", refusal, 1);
         }
         goOnAfter(attempt, 0);
@@ -581,7 +581,7 @@ public final class Attempts {
         boolean isCutShort = (failure instanceof TimeoutException || failure.getCause() instanceof TimeoutException)
                 && leftMs() <= LAST_MOMENT_MS;
         lastFailure = isCutShort && lastFailure != null ? lastFailure : failure;
-        if (TlsFailure.isUntrusted(failure) && !failover.retries().wasAccepted()) {
+        if (TlsFailure.isUntrusted(failure) && !failover.retries().connection().wasAccepted()) {
             untrusted.add(attempt.address);
         }
         goOnAfter(attempt, atLeastMs);

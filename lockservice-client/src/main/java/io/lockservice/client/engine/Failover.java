@@ -340,7 +340,7 @@ public final class Failover {
 
     long withinMs(Operation operation) {
         long ownMs = operation.timing().withinMs();
-        return (ownMs > 0 ? ownMs : retries.callTimeoutMs())
+        return (ownMs > 0 ? ownMs : retries.connection().callTimeoutMs())
                 + operation.timing().waitMs();
     }
 

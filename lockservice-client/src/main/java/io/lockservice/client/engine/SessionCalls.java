@@ -150,7 +150,7 @@ public final class SessionCalls {
             fail(new NoLeaderException(
                     "in-jeopardy",
                     "not executed: the lease of " + session + " ran out, and the cell did not answer in time"
-                            + failover.retries().becauseOfIdentity() + ". Try again later",
+                            + failover.retries().connection().becauseOfIdentity() + ". Try again later",
                     null));
         }
 

@@ -156,7 +156,7 @@ public final class LockRequest extends PendingLock {
             end(new WaitResult.Queued(
                     name,
                     "this program held or awaited " + name + " in the same session until the wait was over"
-                            + retries.becauseOfIdentity()));
+                            + retries.connection().becauseOfIdentity()));
         } else if (state == State.QUEUED_LOCALLY) {
             endWithoutResponse();
         } else if (!isTryLock()) {
@@ -179,7 +179,7 @@ public final class LockRequest extends PendingLock {
 
     private void endWithoutResponse() {
         end(new WaitResult.NoResponse("the cell did not answer within " + options.waitTime() + " whether " + name
-                + " is free" + retries.becauseOfIdentity()));
+                + " is free" + retries.connection().becauseOfIdentity()));
     }
 
     /**
@@ -312,7 +312,7 @@ public final class LockRequest extends PendingLock {
             onBusy(refusal);
             return;
         }
-        boolean isRetryable = retries.goesOn(failure)
+        boolean isRetryable = retries.isRetryable(failure)
                 || (currentPolls.isQueued() && !Finality.of(failure).settles());
         if (!isRetryable || pollMs == 0 || isWaitOver()) {
             fail(failure);

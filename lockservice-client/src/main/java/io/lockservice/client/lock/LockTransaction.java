@@ -150,7 +150,7 @@ final class LockTransaction {
                     .toList();
             fail(new LockHeldException(
                     "this session still holds or waits for " + String.join(", ", busy)
-                            + session.client().retries().becauseOfIdentity(),
+                            + session.client().retries().connection().becauseOfIdentity(),
                     List.of(),
                     0));
         }

@@ -10,6 +10,7 @@ import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.Retries;
+import io.lockservice.client.internal.RetryLog;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
@@ -98,7 +99,8 @@ public final class LockWait {
      */
     public Future<WaitResult> begin() {
         if (limit != null) {
-            loop.within(limit.toMillis(), result.future()).onSuccess(waited -> checkForOutage(retries.answers(), 0));
+            loop.within(limit.toMillis(), result.future())
+                    .onSuccess(waited -> checkForOutage(retries.connection().answers(), 0));
         }
         ask();
         return result.future();
@@ -196,7 +198,7 @@ public final class LockWait {
             // The client releases whatever the cell may have granted.
             Throwable last = unknown.getCause();
             boolean isRefused = last != null && Finality.of(last) == Finality.UNAUTHENTICATED;
-            result.fail(isRefused ? last : unavailable(Retries.lastAttempt(unknown), unknown));
+            result.fail(isRefused ? last : unavailable(RetryLog.lastAttempt(unknown), unknown));
         } else {
             result.fail(failure);
         }
@@ -207,12 +209,15 @@ public final class LockWait {
      * so that a pause of this process does not pass for an outage.
      */
     private void checkForOutage(long answers, long silentMs) {
-        long now = retries.answers();
-        boolean isSilent = now == answers && silentMs >= retries.patienceMs();
-        if (isSilent || overdueMs >= Math.max(retries.patienceMs(), retries.operationTimeoutMs())) {
-            Throwable cause = retries.outage();
+        long now = retries.connection().answers();
+        boolean isSilent = now == answers && silentMs >= retries.connection().patienceMs();
+        if (isSilent || overdueMs >= Math.max(retries.connection().patienceMs(), retries.operationTimeoutMs())) {
+            Throwable cause = retries.connection().outage();
             String last = cause == null ? "" : "; the last attempt: " + cause.getMessage();
-            cancel(unavailable("the cell did not answer in time" + last + retries.becauseOfIdentity(), cause));
+            cancel(unavailable(
+                    "the cell did not answer in time" + last
+                            + retries.connection().becauseOfIdentity(),
+                    cause));
         } else if (!isOver()) {
             overdueMs += CHECK_INTERVAL_MS;
             loop.after(
@@ -233,7 +238,7 @@ public final class LockWait {
     }
 
     private boolean shouldRetry(Throwable failure) {
-        return !Duration.ZERO.equals(timeLeft()) && retries.wasAccepted() && retries.isTemporary(failure);
+        return !Duration.ZERO.equals(timeLeft()) && retries.connection().wasAccepted() && retries.isTemporary(failure);
     }
 
     /** Null if the wait has no limit. */

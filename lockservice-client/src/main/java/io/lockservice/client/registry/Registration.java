@@ -417,7 +417,7 @@ public final class Registration {
                     String owner = stat == null ? null : stat.owner();
                     if (state != State.SENDING) {
                         sendNextRequestUnlessGone();
-                    } else if (failure != null && client.retries().goesOn(failure)) {
+                    } else if (failure != null && client.retries().isRetryable(failure)) {
                         onRequestFailed(failure);
                     } else if (owner != null && !owner.equals(session.id())) {
                         markTakenOver(owner);

@@ -20,13 +20,13 @@ final class CallObservers {
         Consumer<Boolean> listener = states::offer;
         Retries retries = calls.client.retries();
         Resource following = () -> {
-            retries.removeConnectionListener(listener);
+            retries.connection().removeConnectionListener(listener);
             return states.end();
         };
         all.add(observer);
         calls.loop.execute(() -> {
             calls.keep(following);
-            retries.addConnectionListener(listener);
+            retries.connection().addConnectionListener(listener);
         });
         return () -> {
             all.remove(observer);

@@ -320,7 +320,7 @@ final class ClientHold implements Hold, Resource {
                 lose("the cell has refused its sequencer");
             }
         });
-        return calls.loop.within(calls.client.retries().patienceMs(), checked);
+        return calls.loop.within(calls.client.retries().connection().patienceMs(), checked);
     }
 
     @Override

@@ -88,7 +88,7 @@ final class ClientRegistration implements io.lockservice.Registration, Resource 
     }
 
     private long timeoutMs() {
-        return calls.client.retries().callTimeoutMs();
+        return calls.client.retries().connection().callTimeoutMs();
     }
 
     private NoLeaderException late(String action) {

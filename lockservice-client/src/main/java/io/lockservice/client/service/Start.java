@@ -49,7 +49,7 @@ final class Start<T> {
 
     /** A call can time out before any attempt has failed, and the client then knows of no outage. */
     private @Nullable Throwable lastingOutage() {
-        return unanswered != null && answersBefore == retries.answers() ? unanswered : retries.outage();
+        return unanswered != null && answersBefore == retries.connection().answers() ? unanswered : retries.connection().outage();
     }
 
     void succeeded(T result) {
@@ -106,7 +106,7 @@ final class Start<T> {
         if (call.tryComplete(result)) {
             calls.startsInBackground.add(this);
             unanswered = Finality.of(why) == Finality.UNANSWERED ? why : null;
-            answersBefore = retries.answers();
+            answersBefore = retries.connection().answers();
             LOG.log(
                     System.Logger.Level.WARNING,
                     what + " has not started, and the client keeps trying in the background: " + why.getMessage());

@@ -42,7 +42,7 @@ class ClientMutantsTest {
     @Test
     void aRefusalThatEndsAWaitIsFound() throws Exception {
         MutantLoader mutant = new MutantLoader(
-                directory, "internal/Retries", "finality == Finality.UNAUTHENTICATED && wasAccepted()", "false");
+                directory, "internal/Retries", "finality == Finality.UNAUTHENTICATED && connection.wasAccepted()", "false");
 
         assertThat(firstFault(mutant)).containsPattern("has no limit, but ends with .* unauthenticated");
     }

@@ -2,7 +2,6 @@ package io.lockservice.server.admission;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
-import io.lockservice.api.LockCreation;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
@@ -239,15 +238,7 @@ public final class Caller {
                 && session != null
                 && !hasValidCredentials()
                 && admission.calls.isQueued(kept.name(), session)) {
-            Request last = new Request.Acquire(
-                    kept.name(),
-                    kept.mode(),
-                    GRACE_MS,
-                    false,
-                    LockCreation.NEVER,
-                    kept.note(),
-                    kept.lockDelayMs(),
-                    null);
+            Request last = kept.asLastWait(GRACE_MS);
             admission.calls.call(
                     new ClientCall(last, principal, session, null, null, call.handle(), call.actor()),
                     GRACE_TIMEOUT_MS,

@@ -77,7 +77,7 @@ final class LeasedWait implements AutoCloseable {
     /** Throws {@code failure} unless the wait can go on. */
     private void pauseAfter(LockServiceException failure, int setbacks) throws InterruptedException {
         boolean hasLostPlace = failure instanceof SessionExpiredException || WaitResult.isBusy(failure);
-        if (!hasLostPlace && !shell.goesOn(client, failure)) {
+        if (!hasLostPlace && !shell.isRetryable(client, failure)) {
             throw failure;
         } else if (Integer.bitCount(setbacks) == 1) {
             shell.console().note(ExitStatus.message(failure) + "; lockctl is still waiting");

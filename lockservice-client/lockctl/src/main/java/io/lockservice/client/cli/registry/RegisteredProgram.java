@@ -174,7 +174,7 @@ final class RegisteredProgram implements AutoCloseable {
         public void refused(Registration refused, LockServiceException reason) {
             // The shell reports that a token has stopped working.
             if (Finality.of(reason) != Finality.UNAUTHENTICATED
-                    || !client.retries().wasAccepted()) {
+                    || !client.retries().connection().wasAccepted()) {
                 shell.console().note("not registered yet, trying again: " + ExitStatus.message(reason));
             }
         }

@@ -144,7 +144,7 @@ public final class RenderCommand extends CellCommand {
                 sources.load();
                 return;
             } catch (LockServiceException failure) {
-                if (!shell().goesOn(client, failure)) {
+                if (!shell().isRetryable(client, failure)) {
                     throw failure;
                 }
                 if (failures == 1) {

@@ -10,7 +10,7 @@ import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.calls.Refusal;
 import io.lockservice.client.credentials.TlsFailure;
 import io.lockservice.client.internal.Finality;
-import io.lockservice.client.internal.Retries;
+import io.lockservice.client.internal.RetryLog;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -107,7 +107,7 @@ public final class ExitStatus {
         }
         if (failure instanceof OutcomeUnknownException unknown) {
             return "no answer in time, and the request may have been executed. Check before you repeat it ("
-                    + Retries.lastAttempt(unknown) + ")";
+                    + RetryLog.lastAttempt(unknown) + ")";
         }
         if (failure instanceof LockServiceException refusal) {
             // The cell's advice names parameters of the HTTP API, for which lockctl has options.

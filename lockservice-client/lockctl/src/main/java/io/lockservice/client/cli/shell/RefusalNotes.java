@@ -25,8 +25,8 @@ final class RefusalNotes {
     }
 
     void look() {
-        String because = client.retries().becauseOfIdentity();
-        if (!because.isEmpty() && client.retries().wasAccepted()) {
+        String because = client.retries().connection().becauseOfIdentity();
+        if (!because.isEmpty() && client.retries().connection().wasAccepted()) {
             long nowNanos = client.loop().nanoTime();
             if (nowNanos - quietFromNanos >= 0) {
                 // Standard error may be a full pipe, and the loop must go on renewing the lease.

@@ -184,10 +184,10 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
         }
     }
 
-    /** Whether a wait or a watch of {@code client} goes on after this failure. */
-    public boolean goesOn(LockServiceClient client, RuntimeException failure) throws InterruptedException {
+    /** Whether a wait or a watch of {@code client} is retried after this failure. */
+    public boolean isRetryable(LockServiceClient client, RuntimeException failure) throws InterruptedException {
         return ExitStatus.of(failure) == ExitStatus.UNREACHABLE
-                || onLoop(client, () -> client.retries().goesOn(failure));
+                || onLoop(client, () -> client.retries().isRetryable(failure));
     }
 
     /** Returns the pause in milliseconds after {@code failures} failures in a row. */

@@ -88,16 +88,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
 
     /** A wait never shrinks to 0, which would give up a place that a retry shares. */
     private static Request withRestOfWait(Request.Acquire asked, long spentMs) {
-        long waitMs = asked.waitMs() == 0 ? 0 : Math.max(1, asked.waitMs() - spentMs);
-        return new Request.Acquire(
-                asked.name(),
-                asked.mode(),
-                waitMs,
-                asked.keepPlace(),
-                asked.create(),
-                asked.note(),
-                asked.lockDelayMs(),
-                asked.reclaim());
+        return asked.withWaitMs(asked.waitMs() == 0 ? 0 : Math.max(1, asked.waitMs() - spentMs));
     }
 
     private static void reply(Exchange exchange, Answer answer, LeasedWrite.@Nullable Lease lease) {
