@@ -96,7 +96,7 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 	if r.Wait == 0 && !r.isKeepAlive && r.at == nil {
 		for !c.calls.take(ctx, k.left()) {
 			if k.isOver(ctx) {
-				k.last = fmt.Errorf("%d earlier calls have taken all the time of this one", mostAtOnce)
+				k.last = fmt.Errorf("%d earlier calls have taken all the time of this one", maxAtOnce)
 				return nil, k.failure(ctx)
 			}
 		}

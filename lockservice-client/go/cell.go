@@ -54,7 +54,7 @@ func (r *Response) JSON(result any) error {
 }
 
 // More requests wait for their turn, so that load causes no handshakes.
-const mostAtOnce = 32
+const maxAtOnce = 32
 
 // brief is how long a caller who has no time left still waits for an answer, on a quick line.
 const brief = 1800 * time.Millisecond
@@ -102,14 +102,14 @@ type cell struct {
 	// The last answer to any call but a keep-alive, and the last that needed a leader.
 	lastCall, lastProgress instant
 	// outage is when a call first failed at every replica. It is unset if the cell has sent a final response since.
-	outage instant
-	lastToken              atomic.Pointer[string]
-	lastTLS                atomic.Pointer[tls.Config]
+	outage    instant
+	lastToken atomic.Pointer[string]
+	lastTLS   atomic.Pointer[tls.Config]
 }
 
 func newCell(options Options) *cell {
 	c := &cell{options: options, own: newOwnCell(options)}
-	c.calls, c.keepAlives = make(turns, mostAtOnce), make(turns, mostAtOnce)
+	c.calls, c.keepAlives = make(turns, maxAtOnce), make(turns, maxAtOnce)
 	c.lastToken.Store(&options.Token)
 	c.sending, c.stopSending = context.WithCancel(context.Background())
 	c.serving, c.stopServing = context.WithCancel(c.sending)

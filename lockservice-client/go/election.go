@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	firstPause   = 500 * time.Millisecond
-	longestPause = 30 * time.Second
+	firstCampaignPause = 500 * time.Millisecond
+	longestPause       = 30 * time.Second
 	// After a leadership of this length, the pauses start short again.
 	steady = 10 * time.Second
 	// The cell never gets this field of the options.
@@ -36,25 +36,25 @@ func (c *Client) Elect(
 	delete(fields, retryField)
 	wanted, cancel := either(ctx, c.ctx)
 	defer cancel()
-	for nextPause := firstPause; ; {
+	for nextPause := firstCampaignPause; ; {
 		lock, err := c.acquire(ctx, name, fields, campaigns)
 		if err != nil {
 			return err
 		}
 		led, stillLed, err := c.serveTerm(ctx, name, lock, lead)
 		if led >= steady {
-			nextPause = firstPause
+			nextPause = firstCampaignPause
 		}
 		var pause time.Duration
 		switch {
 		case !stillLed && lock.loss() == "":
 			// A leader that steps down immediately must not flood the cell.
-			pause = firstPause
+			pause = firstCampaignPause
 		case !stillLed:
 		case err == nil || ctx.Err() != nil:
 			return err
 		case c.cell.isTemporary(err):
-			pause = firstPause
+			pause = firstCampaignPause
 		case retries:
 			pause, nextPause = nextPause, shorter(2*nextPause, longestPause)
 		default:

@@ -75,7 +75,7 @@ func (e *entry) send(ctx context.Context) (err error) {
 		err = e.put(ctx, s, e.unknown)
 	}
 	if err == nil && e.stored != nil {
-		err = e.look(ctx, s)
+		err = e.checkOwner(ctx, s)
 	}
 	if err == nil && e.isOutdated() {
 		err = e.put(ctx, s, e.wanted)
@@ -87,8 +87,8 @@ func (e *entry) isOutdated() bool {
 	return e.stored == nil || *e.stored != e.wanted
 }
 
-// look is needed because no event tells that a twin has replaced the entry, or has then taken it along.
-func (e *entry) look(ctx context.Context, s *Session) error {
+// checkOwner is needed because no event tells that a twin has replaced the entry, or has then taken it along.
+func (e *entry) checkOwner(ctx context.Context, s *Session) error {
 	get := Request{Method: "GET", Path: strings.Replace(e.path, "/v1/", "/v1/nodes/ls/local/", 1)}
 	node, err := decode[struct{ Owner string }](e.client.Do(ctx, get))
 	switch {

@@ -31,14 +31,14 @@ type replica struct {
 }
 
 func newReplica(c *cell, address string) *replica {
-	r := &replica{cell: c, address: address, dialer: newDialer(c, address), dials: make(turns, mostAtOnce)}
+	r := &replica{cell: c, address: address, dialer: newDialer(c, address), dials: make(turns, maxAtOnce)}
 	r.channels = &channels{dialer: r.dialer, onDrain: func(old *channel) { c.members.leaveDraining(r, old) }}
 	r.rank = binary.BigEndian.Uint32(randomBytes(4))
 	r.transport = &http.Transport{
 		DialContext:         r.dial,
 		DialTLSContext:      r.dial,
 		DisableCompression:  true,
-		MaxIdleConnsPerHost: mostWaiting + 2*mostAtOnce,
+		MaxIdleConnsPerHost: maxWaiting + 2*maxAtOnce,
 		IdleConnTimeout:     idleTime,
 	}
 	return r

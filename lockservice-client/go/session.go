@@ -16,7 +16,7 @@ const (
 	// Shorter than the timeouts of common proxies.
 	longestWait = 20 * time.Second
 	// Over plain HTTP, a waiting keep-alive takes a connection. Further sessions wait here, unless they are in a queue.
-	mostWaiting = 64
+	maxWaiting = 64
 	// A timer does not count the time of a suspension, so a session looks at the clocks this often.
 	lookEvery = 250 * time.Millisecond
 	// A new leader of the cell gives each session a new lease, so a session can outlive its lease here.
@@ -311,7 +311,7 @@ func (s *Session) waitOfKeepAlive() (wait time.Duration, counted int32) {
 	if s.isQueued.Load() {
 		return wait, 0
 	}
-	if c.waiting.Add(1) <= mostWaiting {
+	if c.waiting.Add(1) <= maxWaiting {
 		return wait, 1
 	}
 	c.waiting.Add(-1)

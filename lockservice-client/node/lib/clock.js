@@ -31,23 +31,23 @@ function sharedController() {
 /** A signal that aborts with any of these. Call `unlink` when it is no longer needed. @param {Signal[]} signals */
 function anyOf(...signals) {
     const controller = sharedController();
-    const unlink = () => signals.forEach((each) => each?.removeEventListener('abort', look));
-    const look = () => {
+    const unlink = () => signals.forEach((each) => each?.removeEventListener('abort', propagate));
+    const propagate = () => {
         const first = signals.find((each) => each?.aborted);
         if (first) controller.abort(first.reason);
     };
-    signals.forEach((each) => each?.addEventListener('abort', look));
-    look();
+    signals.forEach((each) => each?.addEventListener('abort', propagate));
+    propagate();
     return { signal: controller.signal, unlink };
 }
 
 /** A signal that aborts with the reason of `first` once both have aborted. @param {AbortSignal} first @param {AbortSignal} second */
 function bothOf(first, second) {
     const controller = sharedController();
-    const look = () => first.aborted && second.aborted && controller.abort(first.reason);
-    const unlink = () => [first, second].forEach((each) => each.removeEventListener('abort', look));
-    [first, second].forEach((each) => each.addEventListener('abort', look));
-    look();
+    const propagate = () => first.aborted && second.aborted && controller.abort(first.reason);
+    const unlink = () => [first, second].forEach((each) => each.removeEventListener('abort', propagate));
+    [first, second].forEach((each) => each.addEventListener('abort', propagate));
+    propagate();
     return { signal: controller.signal, unlink };
 }
 

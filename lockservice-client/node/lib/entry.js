@@ -61,7 +61,7 @@ class Entry {
             this.session.atExit = this.#atExit;
         }
         if (this.#unknown) await this.#put(this.session, this.#unknown, options);
-        if (this.#stored) await this.#look(this.session, options);
+        if (this.#stored) await this.#checkOwner(this.session, options);
         if (this.#isOutdated()) await this.#put(this.session, { status: this.wanted }, options);
     }
 
@@ -70,7 +70,7 @@ class Entry {
     }
 
     /** No event tells that a twin has replaced the entry, or has then taken it along. @param {Session} session @param {Options} options */
-    async #look(session, options) {
+    async #checkOwner(session, options) {
         const { cell } = this.#sessions;
         const reply = await cell
             .request('GET', this.#path.replace('/v1/', '/v1/nodes/ls/local/'), options)

@@ -13,10 +13,10 @@ const DRIFT = 0.16;
 const LONGEST_WAIT_MS = 20_000;
 
 /** Over plain HTTP, a waiting keep-alive takes a connection. Further sessions wait here, unless they are in a queue. */
-const MOST_WAITING = 64;
+const MAX_WAITING = 64;
 
 /** A timer does not count the time of a suspension, so a session looks at the clocks this often. */
-const LOOK_MS = 250;
+const POLL_INTERVAL_MS = 250;
 
 /** A new leader of the cell gives each session a new lease, so a session can outlive its lease here. */
 const GRACE_MS = 45_000;
@@ -114,7 +114,7 @@ class Session {
 
     #watchLease() {
         const leftMs = this.#leftMs();
-        if (leftMs > 0) setTimeout(() => this.#watchLease(), Math.min(leftMs, LOOK_MS)).unref();
+        if (leftMs > 0) setTimeout(() => this.#watchLease(), Math.min(leftMs, POLL_INTERVAL_MS)).unref();
     }
 
     /** @param {string} method @param {string} path @param {Options} options */
@@ -143,7 +143,7 @@ class Session {
         for (let ack = 0, failures = 0; !this.ended.aborted && !cell.refusing.aborted;) {
             const spareMs = this.#spareMs();
             let waitMs = spareMs > 0 && failures === 0 ? Math.floor(Math.min(leaseMs / 4, LONGEST_WAIT_MS)) : 0;
-            if (waitMs > 0 && cell.waiting >= MOST_WAITING && !this.#queued.signal.aborted) {
+            if (waitMs > 0 && cell.waiting >= MAX_WAITING && !this.#queued.signal.aborted) {
                 await pause(Math.min(waitMs, spareMs), [this.ended, this.#queued.signal], true);
                 waitMs = 0;
             }

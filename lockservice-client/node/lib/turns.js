@@ -3,10 +3,10 @@
 
 const { pause } = require('./clock.js');
 
-const MOST_AT_ONCE = 32;
+const MAX_AT_ONCE = 32;
 
 class Turns {
-    #free = MOST_AT_ONCE;
+    #free = MAX_AT_ONCE;
     /** In the order of arrival. @type {Set<AbortController>} */
     #waiting = new Set();
 

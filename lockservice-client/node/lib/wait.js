@@ -8,7 +8,7 @@ const { CLOSED } = require('./sessions.js');
 const { enclosingWork } = require('./work.js');
 
 /** A call looks at its limit this often. A much longer gap shows that the program was stalled. */
-const LOOK_MS = 250;
+const POLL_INTERVAL_MS = 250;
 const STALL_MS = 1_000;
 
 /**
@@ -24,7 +24,7 @@ function patience(cell, limitMs) {
         if (nowMs - lookedMs > STALL_MS) limitMs = Math.max(limitMs, nowMs);
         lookedMs = nowMs;
         // A cell that makes progress is only busy or far away.
-        return Math.min(LOOK_MS, cell.patienceMs() - Math.min(nowMs - limitMs, cell.sinceProgressMs()));
+        return Math.min(POLL_INTERVAL_MS, cell.patienceMs() - Math.min(nowMs - limitMs, cell.sinceProgressMs()));
     };
 }
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
 from ._attempt import Attempt, NotSent, Outcome, Reply
-from ._clock import LATE_SECONDS, LOOK_SECONDS, Stopwatch
+from ._clock import LATE_SECONDS, POLL_INTERVAL_SECONDS, Stopwatch
 from ._detector import MIN_RECONNECT_SECONDS
 from ._errors import Error, OutcomeUnknown, Unavailable, refusal
 from ._process import start_thread
@@ -104,7 +104,7 @@ class Call:
         self._replicas, self._method, self._path, self._timing = replicas, method, path, timing
         self._is_over = is_over
         # Nobody waits for the end of a keep-alive, and there can be thousands.
-        self._look = _REPEATABLE_SECONDS if timing.is_keep_alive else LOOK_SECONDS
+        self._poll_interval = _REPEATABLE_SECONDS if timing.is_keep_alive else POLL_INTERVAL_SECONDS
         if len({value for name, value in (headers or {}).items() if name.title() == "Lockservice-Sequencer"}) > 1:
             raise ValueError("a write can have only one fence; give one sequencer")
         self._headers = {name.title(): value for name, value in (headers or {}).items()}
@@ -148,7 +148,7 @@ class Call:
                 if self._asks and self._now() >= self._due:
                     self._ask()
                 until = min(self._due, self._deadline) if self._asks else self._deadline
-                until = min(until, self._now() + self._look)
+                until = min(until, self._now() + self._poll_interval)
                 with suppress(queue.Empty):
                     if response := self._steps.get(timeout=max(0, until - self._now()))():
                         return response
@@ -278,7 +278,7 @@ class Call:
             max(self._detector.overdue(attempt), min(_MAX_ATTEMPT_TIMEOUT_SECONDS, self._timing.timeout / 2)),
         )
         if len(self._open) == 1:
-            attempt.brief = min(min(self._due, self._deadline) - self._now(), self._look)
+            attempt.brief = min(min(self._due, self._deadline) - self._now(), self._poll_interval)
 
         def send() -> Iterator[None]:
             outcome: Outcome

@@ -10,13 +10,13 @@ from typing import Any
 from urllib.parse import quote
 
 from ._call import Call, Timing
-from ._clock import LOOK_SECONDS, Stopwatch
+from ._clock import POLL_INTERVAL_SECONDS, Stopwatch
 from ._errors import Closed, Error, Unavailable
 from ._process import PerProcess
 from ._replicas import Replicas, Response
 
 # More requests wait for their turn, so that load causes no handshakes.
-_MOST_AT_ONCE = 32
+_MAX_AT_ONCE = 32
 
 # How long a caller who has no time left still waits for an answer, on a quick line.
 BRIEF_SECONDS = 1.8
@@ -47,7 +47,7 @@ class Turns:
     @staticmethod
     def _fill() -> queue.SimpleQueue[None]:
         free: queue.SimpleQueue[None] = queue.SimpleQueue()
-        for _ in range(_MOST_AT_ONCE):
+        for _ in range(_MAX_AT_ONCE):
             free.put(None)
         return free
 
@@ -56,10 +56,10 @@ class Turns:
         free, started = self._free.get(), Stopwatch()
         while True:
             with suppress(queue.Empty):
-                free.get(timeout=min(timeout, LOOK_SECONDS) if is_over else timeout)
+                free.get(timeout=min(timeout, POLL_INTERVAL_SECONDS) if is_over else timeout)
                 break
             if not is_over or is_over() or started.elapsed() >= timeout:
-                raise Unavailable("unavailable", f"{_MOST_AT_ONCE} earlier calls have taken all the time of this one")
+                raise Unavailable("unavailable", f"{_MAX_AT_ONCE} earlier calls have taken all the time of this one")
         try:
             yield
         finally:

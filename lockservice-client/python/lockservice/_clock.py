@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable
 
 # A wait looks this often for what wakes no thread: a suspension, a close, or a limit that moves.
-LOOK_SECONDS = 0.25
+POLL_INTERVAL_SECONDS = 0.25
 
 # On a fast link, a response is late after this time.
 LATE_SECONDS = 0.3
@@ -26,7 +26,7 @@ class Stopwatch:
         return max(time.monotonic() - self._monotonic, time.time() - self._wall)
 
 
-def pause(seconds: float, is_over: Callable[[], bool], step: float = LOOK_SECONDS) -> bool:
+def pause(seconds: float, is_over: Callable[[], bool], step: float = POLL_INTERVAL_SECONDS) -> bool:
     """Sleeps until `is_over`, and returns its answer. It takes no mutex, for which a signal handler could wait."""
     started = Stopwatch()
     while not is_over() and (left := seconds - started.elapsed()) > 0:

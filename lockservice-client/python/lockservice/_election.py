@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from ._call import Timing
 from ._cell import BRIEF_SECONDS
-from ._clock import LOOK_SECONDS, Stopwatch, pause
+from ._clock import POLL_INTERVAL_SECONDS, Stopwatch, pause
 from ._errors import Closed, Error
 from ._lock import Lock, in_thread
 from ._replicas import log
@@ -26,7 +26,7 @@ _LONGEST_PAUSE_SECONDS = 30
 # After a leadership of this length, the pauses start short again.
 _STEADY_SECONDS = 10
 
-_LOSS_LOOK_SECONDS = 0.05
+_LOSS_POLL_INTERVAL_SECONDS = 0.05
 
 
 class _Term:
@@ -67,7 +67,7 @@ class _Term:
         if has_grace:
             with suppress(asyncio.CancelledError):
                 while not work.done() and (left := time_left()) > 0:
-                    await asyncio.wait([work], timeout=min(left, _LOSS_LOOK_SECONDS))
+                    await asyncio.wait([work], timeout=min(left, _LOSS_POLL_INTERVAL_SECONDS))
         is_cancelled = work.cancel()
         # This passes further cancellations on, and still waits for the work.
         with suppress(asyncio.CancelledError):
@@ -131,7 +131,7 @@ class Candidacy:
         while seconds is not None:
             paused = Stopwatch()
             while (left := seconds - paused.elapsed()) > 0 and not self._sessions.is_closing():
-                await asyncio.sleep(min(left, LOOK_SECONDS))
+                await asyncio.sleep(min(left, POLL_INTERVAL_SECONDS))
             try:
                 term = _Term(await self._new_lock().__aenter__())
             except Closed:

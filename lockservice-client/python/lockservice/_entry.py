@@ -56,11 +56,11 @@ class Entry:
         if self._unknown:
             self._put(self._session, *self._unknown)
         if self._stored is not None:
-            self._look(self._session)
+            self._check_owner(self._session)
         if self._stored != self.wanted:
             self._put(self._session, self.wanted, None)
 
-    def _look(self, session: Session) -> None:
+    def _check_owner(self, session: Session) -> None:
         """No event tells that a twin has replaced the entry, or has then taken it along."""
         cell, path = self._sessions.cell, self._path.replace("/v1/", "/v1/nodes/ls/local/", 1)
         try:

@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from ._clock import LOOK_SECONDS, Stopwatch, backoff, pause
+from ._clock import POLL_INTERVAL_SECONDS, Stopwatch, backoff, pause
 from ._entry import Entry, Status, status_of
 from ._errors import Closed, Error, Unavailable
 from ._process import current_process, start_thread
@@ -19,7 +19,7 @@ from ._session import Sessions
 _CHECK_SECONDS = 10
 
 # A caller looks this often whether the cell has answered. A signal handler must not wait for a mutex.
-_ANSWER_LOOK_SECONDS = 0.01
+_ANSWER_POLL_INTERVAL_SECONDS = 0.01
 
 
 @dataclass(frozen=True)
@@ -96,7 +96,7 @@ class Registration:
         started, earlier = Stopwatch(), len(self._unanswered)
         while not self._is_over() and (left := seconds - started.elapsed()) > 0:
             with suppress(queue.Empty):
-                self._unanswered.append(self._reports.get(timeout=min(left, LOOK_SECONDS)))
+                self._unanswered.append(self._reports.get(timeout=min(left, POLL_INTERVAL_SECONDS)))
             if len(self._unanswered) > earlier or (not failures and self._entry.is_lost()):
                 break
         while not self._reports.empty():
@@ -140,7 +140,7 @@ class Registration:
                 raise refusal
             if (left := (math.inf if timeout is None else timeout) - started.elapsed()) <= 0:
                 return False
-            pause(min(left, _ANSWER_LOOK_SECONDS), self._is_over)
+            pause(min(left, _ANSWER_POLL_INTERVAL_SECONDS), self._is_over)
         return True
 
     def report_up(self) -> None:
@@ -163,7 +163,7 @@ class Registration:
         report = _Report(status)
         if not self._is_over():
             self._reports.put(report)
-        pause(self._sessions.cell.timeout, lambda: report.is_answered or self._is_over(), _ANSWER_LOOK_SECONDS)
+        pause(self._sessions.cell.timeout, lambda: report.is_answered or self._is_over(), _ANSWER_POLL_INTERVAL_SECONDS)
         if not report.is_answered:
             late = f"the cell does not have the report of {self._entry} yet; the client keeps sending it"
             raise self._closed() if self._is_over() else Unavailable("unavailable", late)

@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 
 from ._call import Timing
 from ._cell import BRIEF_SECONDS, Cell, Turns
-from ._clock import LOOK_SECONDS, Stopwatch, backoff, pause, spread
+from ._clock import POLL_INTERVAL_SECONDS, Stopwatch, backoff, pause, spread
 from ._errors import Closed, Error, OutcomeUnknown, SessionExpired, Unavailable, without_effect
 from ._process import PerProcess, current_process, start_thread
 from ._replicas import Response, log
@@ -29,10 +29,10 @@ _DRIFT = 0.16
 _LONGEST_WAIT_SECONDS = 20
 
 # Over plain HTTP, a waiting keep-alive takes a connection. Further sessions wait here, unless they are in a queue.
-_MOST_WAITING = 64
+_MAX_WAITING = 64
 
 # A close looks this often whether the work and the releases have ended.
-_CLOSE_LOOK_SECONDS = 0.01
+_CLOSE_POLL_INTERVAL_SECONDS = 0.01
 
 # A new leader of the cell gives each session a new lease, so a session can outlive its lease here.
 _GRACE_SECONDS = 45
@@ -157,7 +157,7 @@ class Sessions:
         cell = self.cell
 
         def wait(seconds: float, is_open: Callable[[Session], bool]) -> None:
-            pause(seconds, lambda: cell.is_stopped or not any(map(is_open, self._own())), _CLOSE_LOOK_SECONDS)
+            pause(seconds, lambda: cell.is_stopped or not any(map(is_open, self._own())), _CLOSE_POLL_INTERVAL_SECONDS)
 
         wait(cell.timeout - started.elapsed(), lambda each: each._worker is not None)
         cell.refuses_calls = True
@@ -288,7 +288,7 @@ class Session:
                 left = math.inf if timeout is None else timeout - started.elapsed()
                 if self._is_over or is_done() or left <= 0:
                     return
-                self._changed.wait(min(left, lease or LOOK_SECONDS, LOOK_SECONDS))
+                self._changed.wait(min(left, lease or POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS))
 
     def _rely(self, is_over: Callable[[], bool] = lambda: False) -> None:
         """Waits until the lease is certain. It may have run out while a reply was on its way."""
@@ -319,7 +319,7 @@ class Session:
         while not self._is_over and not self._cell.refuses_calls:
             spare = self._spare()
             wait = min(self._lease / 4, _LONGEST_WAIT_SECONDS) if spare > 0 and not failures else 0
-            if wait and len(waiting) >= _MOST_WAITING and not self._is_queued:
+            if wait and len(waiting) >= _MAX_WAITING and not self._is_queued:
                 with self._changed:
                     self._changed.wait_for(lambda: self._is_over or self._is_queued, min(wait, spare))
                 wait = 0

@@ -6,7 +6,7 @@ import {Field, NameLink} from './parts.js';
 import {rootOf, servicesOf} from './user.js';
 
 /** How many links stand above a list. The field offers the others. */
-const MOST_LINKS = 8;
+const MAX_LINKS = 8;
 
 /** A field that leads to the address `addressOf(text)`, and suggests `known`. */
 export function GoTo({label, placeholder, known = [], addressOf}) {
@@ -61,7 +61,7 @@ export function Below({cell, user, page, directory}) {
     const addressOf = name => `#/${page}?${new URLSearchParams({below: name})}`;
     const others = entryPoints(cell, user).filter(each => each !== directory);
     // Services seldom have locks.
-    const links = others.filter(each => page !== 'locks' || !isService(cell, each)).slice(0, MOST_LINKS);
+    const links = others.filter(each => page !== 'locks' || !isService(cell, each)).slice(0, MAX_LINKS);
     return html`<section class="card below" aria-label="Directory"><div class="lines">
         <p>${directory ? html`These are the ${page} in <span class="name">${directory}</span>.`
             : `You may not read the whole cell. Enter your directory to see its ${page}.`}</p>

@@ -7,7 +7,7 @@ import {Fault, faultOf, formatOf} from './syntax.js';
 import {bytesOf, shown, textOf, traitsOf} from './text.js';
 
 /** More characters or bytes than this are not shown, because they would slow the browser down. */
-const MOST_SHOWN = 64 << 10;
+const MAX_SHOWN = 64 << 10;
 
 /** Aliases can make a small file of YAML very slow to read. Only the editor checks such a file, so that a look never hangs the tab. */
 const ALIAS = /(^|[\s[{,:?])\*\S/;
@@ -27,15 +27,15 @@ function hex(content) {
 function viewOf(node, isWhole) {
     const stored = textOf(node);
     if (stored === null) {
-        return {traits: ['binary'], text: hex(bytesOf(node).subarray(0, MOST_SHOWN)), isCut: node.length > MOST_SHOWN};
+        return {traits: ['binary'], text: hex(bytesOf(node).subarray(0, MAX_SHOWN)), isCut: node.length > MAX_SHOWN};
     }
     const plain = shown(stored);
     const format = formatOf(node.name, plain);
     const fault = format === 'YAML' && ALIAS.test(plain) ? null : faultOf(format, plain);
     const text = format === 'JSON' && !fault && !plain.trim().includes('\n') ? indented(plain) : plain;
     const traits = [text === plain ? format : 'JSON, indented here', ...traitsOf(stored)];
-    const isCut = !isWhole && text.length > MOST_SHOWN;
-    return {traits, fault, text: isCut ? text.slice(0, MOST_SHOWN) : text, isCut};
+    const isCut = !isWhole && text.length > MAX_SHOWN;
+    return {traits, fault, text: isCut ? text.slice(0, MAX_SHOWN) : text, isCut};
 }
 
 /** `node` is a file that was read with its content. `isWhole` shows all of a long text. */

@@ -10,9 +10,9 @@ const CONTEXT = 3;
 
 /** More work or more text than this would freeze the page. */
 const EFFORT = {maxEditLength: 2_000, timeout: 1_000};
-const MOST_ROWS = 600;
-const MOST_IN_A_BLOCK = 250;
-const MOST_CHARACTERS = 500;
+const MAX_ROWS = 600;
+const MAX_IN_A_BLOCK = 250;
+const MAX_CHARACTERS = 500;
 
 /** A line includes its end, so that a change of the end is a difference. */
 const linesOf = text => text.match(/[^\n]*\n|[^\n]+/g) ?? [];
@@ -52,10 +52,10 @@ function rowsOf(blocks) {
     const rows = [];
     let [old, now] = [1, 1];
     for (const [i, {value: lines, added, removed}] of blocks.entries()) {
-        if (rows.length >= MOST_ROWS && (added || removed)) return [...rows, {gap: 'More differences follow. lockctl diff shows all of a saved file.'}];
+        if (rows.length >= MAX_ROWS && (added || removed)) return [...rows, {gap: 'More differences follow. lockctl diff shows all of a saved file.'}];
         const others = blocks[added ? i - 1 : i + 1]?.value;
         const rowAt = at => ({line: lines[at], other: others?.[at], sign: added ? '+' : removed ? '−' : '', old: !added && old + at, now: !removed && now + at});
-        const head = Math.min(lines.length, added || removed ? MOST_IN_A_BLOCK : i > 0 ? CONTEXT : 0);
+        const head = Math.min(lines.length, added || removed ? MAX_IN_A_BLOCK : i > 0 ? CONTEXT : 0);
         const tail = Math.max(head, added || removed || i === blocks.length - 1 ? lines.length : lines.length - CONTEXT);
         for (let at = 0; at < head; at++) rows.push(rowAt(at));
         if (tail > head) rows.push({gap: plural(tail - head, `${added ? 'more added' : removed ? 'more removed' : 'unchanged'} line`)});
@@ -80,8 +80,8 @@ function marksFor(before, after) {
 /** Of a long line, this is the part around its first difference from the other one. */
 function excerpt({line, other = ''}) {
     const text = line.replace(/\r?\n$/, '').replaceAll('\r', '␍');
-    const from = text.length > MOST_CHARACTERS ? Math.max(0, commonStart(line, other) - MOST_CHARACTERS / 5) : 0;
-    return `${from > 0 ? '…' : ''}${text.slice(from, from + MOST_CHARACTERS)}${text.length > from + MOST_CHARACTERS ? '…' : ''}`;
+    const from = text.length > MAX_CHARACTERS ? Math.max(0, commonStart(line, other) - MAX_CHARACTERS / 5) : 0;
+    return `${from > 0 ? '…' : ''}${text.slice(from, from + MAX_CHARACTERS)}${text.length > from + MAX_CHARACTERS ? '…' : ''}`;
 }
 
 function Row({row, marksOf}) {

@@ -74,15 +74,15 @@ const Sign = ({shape}) => html`
     <svg viewBox="0 0 24 24" width="44" height="44" aria-hidden="true"><circle cx="12" cy="12" r="12" /><path d=${shape} /></svg>`;
 
 /** How many services the overview names. */
-const MOST_NAMED = 10;
+const MAX_NAMED = 10;
 
 function DeadServices({cell, user}) {
     const {data} = useLive(signal => readServices(cell, user, '', signal), 10_000);
     const dead = data?.services.filter(each => each.up === 0 && !each.retired) ?? [];
     if (dead.length === 0) return null;
     return html`<p class="note bad text"><strong>${plural(dead.length, 'service')} ${dead.length === 1 ? 'has' : 'have'} no instance up:</strong>
-        ${dead.slice(0, MOST_NAMED).map(({name}, i) => html`${i > 0 ? ', ' : ' '}<a href=${serviceAddress(name)}>${name}</a>`)}
-        ${dead.length > MOST_NAMED && html` and <a href="#/services">${count(dead.length - MOST_NAMED)} more</a>`}</p>`;
+        ${dead.slice(0, MAX_NAMED).map(({name}, i) => html`${i > 0 ? ', ' : ' '}<a href=${serviceAddress(name)}>${name}</a>`)}
+        ${dead.length > MAX_NAMED && html` and <a href="#/services">${count(dead.length - MAX_NAMED)} more</a>`}</p>`;
 }
 
 /** What `lockctl acl check` warns of. Only operators may ask, and the cell reads all its nodes for the answer, so this asks rarely. */

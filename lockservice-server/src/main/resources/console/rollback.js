@@ -11,7 +11,7 @@ import {Change, Changes} from './versions.js';
 const OPEN = 5;
 
 /** How many changes a dry run lists. */
-const MOST_LISTED = 1_000;
+const MAX_LISTED = 1_000;
 
 function Plan({name, revision, plan}) {
     const changes = plan.changes.filter(each => each.action !== 'keep');
@@ -31,7 +31,7 @@ function Plan({name, revision, plan}) {
 async function deletesTop(name, revision, plan, signal) {
     if (!plan.changes.some(each => each.action === 'delete')) return false;
     if (plan.changes.some(each => each.name === name && ['delete', 'keep'].includes(each.action))) return true;
-    if (plan.changes.length < MOST_LISTED) return false;
+    if (plan.changes.length < MAX_LISTED) return false;
     return getBytes(`v1/files${inUrl(name)}?revision=${revision}`, signal).then(() => true, problem => {
         if (!['no-such-node', 'not-a-file'].includes(problem.code)) throw problem;
         return problem.code === 'no-such-node';

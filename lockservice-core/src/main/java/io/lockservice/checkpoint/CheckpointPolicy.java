@@ -42,7 +42,7 @@ public final class CheckpointPolicy {
      * A checkpoint is due after this many commands, even if they are short: a restart replays them, which takes about a second
      * while its code is not compiled yet.
      */
-    private static final long MOST_COMMANDS = 50_000;
+    private static final long MAX_COMMANDS = 50_000;
 
     /**
      * The usual size of a record in a checkpoint. The next checkpoint waits for one command for each record of the last one.
@@ -73,7 +73,7 @@ public final class CheckpointPolicy {
     private static final long SECOND_NANOS = 1_000_000_000;
 
     /** A stop must take seconds, so it writes no state that takes more heap than this. */
-    private static final long MOST_BYTES_AT_STOP = 256 << 20;
+    private static final long MAX_BYTES_AT_STOP = 256 << 20;
 
     private final Settings settings;
     private final RandomGenerator random;
@@ -180,7 +180,7 @@ public final class CheckpointPolicy {
 
     /** Whether a checkpoint is being written that an orderly stop should wait for. */
     public boolean delaysStop() {
-        return underWaySlot != 0 && isStopping && stateBytes <= MOST_BYTES_AT_STOP;
+        return underWaySlot != 0 && isStopping && stateBytes <= MAX_BYTES_AT_STOP;
     }
 
     /** Sets how much of the heap the state takes now. */
@@ -256,7 +256,7 @@ public final class CheckpointPolicy {
     public boolean allowsEarly() {
         // An operator who stops a replica to copy its log must not lose a part of it to a checkpoint that would be a
         // regular one.
-        boolean harmsStop = isStopping && (isCountLost || stateBytes > MOST_BYTES_AT_STOP);
+        boolean harmsStop = isStopping && (isCountLost || stateBytes > MAX_BYTES_AT_STOP);
         return !catchingUp && !cramped && hasSpareRoom && !harmsStop;
     }
 
@@ -280,7 +280,7 @@ public final class CheckpointPolicy {
     }
 
     private long mostCommands() {
-        return Math.max(MOST_COMMANDS, newestBytes() / RECORD_BYTES);
+        return Math.max(MAX_COMMANDS, newestBytes() / RECORD_BYTES);
     }
 
     private long newestBytes() {

@@ -86,7 +86,7 @@ final class HistoryTrimmer implements Duty {
     }
 
     @Override
-    public void goOn(long nowNanos) {
+    public void continueWork(long nowNanos) {
         if (reached == null) {
             return;
         }

@@ -14,7 +14,7 @@ final class KeyRetirement implements Duty {
     private static final long MARK_EVERY_REVISIONS = 10_000;
 
     /** If the inherited keys span more revisions than this many marks, the marks are farther apart. A restore skips billions. */
-    private static final long MOST_INHERITED_MARKS = 1_000;
+    private static final long MAX_INHERITED_MARKS = 1_000;
 
     private record Mark(long nanos, long revision) {}
 
@@ -34,7 +34,7 @@ final class KeyRetirement implements Duty {
     public void start(long nowNanos) {
 
         long oldest = Math.min(state.oldestKeyRevision(), state.revision());
-        long step = Math.max(MARK_EVERY_REVISIONS, (state.revision() - oldest) / MOST_INHERITED_MARKS);
+        long step = Math.max(MARK_EVERY_REVISIONS, (state.revision() - oldest) / MAX_INHERITED_MARKS);
         for (long revision = oldest + step; revision < state.revision(); revision += step) {
             marks.add(new Mark(nowNanos, revision));
         }

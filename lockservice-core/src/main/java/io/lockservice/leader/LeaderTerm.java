@@ -312,7 +312,7 @@ public final class LeaderTerm {
             serving = true;
             duties.forEach(duty -> duty.start(nowNanos));
             earlyQuestions.forEach(this::whenPositionIsKnown);
-            early.goOn(nowNanos);
+            early.continueWork(nowNanos);
         }
     }
 
@@ -412,9 +412,9 @@ public final class LeaderTerm {
         return rest;
     }
 
-    /** See {@link Duty#goOn}. */
-    public void goOn() {
-        forEachDuty(duty -> duty.goOn(host.nowNanos()));
+    /** See {@link Duty#continueWork}. */
+    public void continueWork() {
+        forEachDuty(duty -> duty.continueWork(host.nowNanos()));
     }
 
     /** Sends the answers that waited for the budget, or until this replica was known to lead. */

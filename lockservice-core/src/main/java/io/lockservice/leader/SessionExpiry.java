@@ -17,7 +17,7 @@ import java.util.Set;
 /** Starts the session leases of a new leader, and ends sessions whose leases have run out. */
 final class SessionExpiry implements Duty {
     /** Maximum number of sessions that one command ends, less what they have. The next command ends the rest. */
-    private static final int MOST_IN_A_COMMAND = 5_000;
+    private static final int MAX_IN_A_COMMAND = 5_000;
 
     /**
      * Interval between these commands. Sessions are ended in batches, so that thousands need only a few log entries.
@@ -27,7 +27,7 @@ final class SessionExpiry implements Duty {
     private static final long RETRY_NANOS = 250_000_000;
 
     /** While overloaded, a leader of an earlier version extended leases by this factor, up to {@link #LONGEST_MS}. */
-    private static final int MOST_TIMES = 5;
+    private static final int MAX_TIMES = 5;
 
     private static final long LONGEST_MS = 60_000;
 
@@ -89,7 +89,7 @@ final class SessionExpiry implements Duty {
         }
         long leaseMs = state.leaseMsOf(session);
         if (state.areLeasesStretched()) {
-            leaseMs = Math.max(leaseMs, Math.min(LONGEST_MS, leaseMs * MOST_TIMES));
+            leaseMs = Math.max(leaseMs, Math.min(LONGEST_MS, leaseMs * MAX_TIMES));
             stretchedUntilNanos = Math.max(stretchedUntilNanos, nowNanos + leaseMs * 1_000_000);
         }
         return leaseMs;
@@ -124,15 +124,15 @@ final class SessionExpiry implements Duty {
         List<String> batch = new ArrayList<>();
         int work = 0;
         // Higher than the limit for closes, which would otherwise take each place that becomes free.
-        boolean isCrowded = state.pendingWork().endedSessions() >= ChunkScheduler.MOST_ENDED * 3 / 2;
-        for (Iterator<String> sessions = due.iterator(); sessions.hasNext() && work < MOST_IN_A_COMMAND; ) {
+        boolean isCrowded = state.pendingWork().endedSessions() >= ChunkScheduler.MAX_ENDED * 3 / 2;
+        for (Iterator<String> sessions = due.iterator(); sessions.hasNext() && work < MAX_IN_A_COMMAND; ) {
             String session = sessions.next();
             sessions.remove();
             // A session that is left out here is due again soon.
             boolean waits = (isCrowded && state.pendingWork().isLarge(session)) || state.holdsBackEndOf(session);
             if (state.isAlive(session) && !waits) {
                 batch.add(session);
-                work += 1 + state.pendingWork().work(session, MOST_IN_A_COMMAND) + gate.entryCountOf(session);
+                work += 1 + state.pendingWork().work(session, MAX_IN_A_COMMAND) + gate.entryCountOf(session);
             }
         }
         return batch;

@@ -22,10 +22,10 @@ public final class Leadership {
      * A disk that has no more than this to write always counts as fast enough. Otherwise followers would drop values
      * that a new leader proposes again, and would get them only by retransmission.
      */
-    static final long LEAST_UNSYNCED_BYTES = 1 << 20;
+    static final long MIN_UNSYNCED_BYTES = 1 << 20;
 
     /** Acceptors refuse a candidate that lacks more slots than this, because it would have to catch up before it could lead. */
-    private static final long MOST_BEHIND_SLOTS = 1_000;
+    private static final long MAX_BEHIND_SLOTS = 1_000;
 
     /** Each pause counts as this much silence. Otherwise replicas whose every step is late would never replace a dead leader. */
     private static final long COUNTED_OF_PAUSE_NANOS = 50_000_000;
@@ -101,7 +101,7 @@ public final class Leadership {
             boolean willing = leader == null
                     && mayLead(isVoter, probe.chosenSlot())
                     && isWilling(from, nowNanos)
-                    && probe.chosenSlot() >= log.chosenSlot() - MOST_BEHIND_SLOTS;
+                    && probe.chosenSlot() >= log.chosenSlot() - MAX_BEHIND_SLOTS;
             if (probe.chosenSlot() < log.chosenSlot()) {
                 // Lets the sender catch up: it may not know the leader, or that it was removed from the cell.
                 host.send(from, new PaxosMessage.ChosenEntries(List.of(), log.chosenSlot()));
@@ -194,7 +194,7 @@ public final class Leadership {
     boolean isDiskBehind() {
         long mostBytes = Math.min(settings.get(PAXOS_WINDOW_BYTES) / 2, unsyncedRoomBytes);
         // The longest write must not make a healthy disk seem to be behind, or every leader would resign over it.
-        long leastBytes = Math.max(LEAST_UNSYNCED_BYTES, 2 * settings.get(HTTP_MAX_BODY_BYTES));
+        long leastBytes = Math.max(MIN_UNSYNCED_BYTES, 2 * settings.get(HTTP_MAX_BODY_BYTES));
         return host.unsyncedBytes() > Math.max(mostBytes, leastBytes);
     }
 

@@ -34,7 +34,7 @@ public final class Learner {
     private static final long LEARNERS_ASK_EVERY_NANOS = 1_000_000_000;
 
     /** A follower that has left more slots than this to later steps accepts no further ones. They would pile up in its memory. */
-    private static final long MOST_LEFT_SLOTS = 64;
+    private static final long MAX_LEFT_SLOTS = 64;
 
     private final Membership membership;
     private final Settings settings;
@@ -180,11 +180,11 @@ public final class Learner {
 
     /** Whether this replica applies slots more slowly than the leader proposes them. */
     boolean isFarBehind() {
-        return left != null && left.slot() - log.chosenSlot() > MOST_LEFT_SLOTS;
+        return left != null && left.slot() - log.chosenSlot() > MAX_LEFT_SLOTS;
     }
 
     /** Applies what an earlier step has left. */
-    void goOn(long nowNanos) {
+    void continueWork(long nowNanos) {
         if (outOfOrder.continues(log.chosenSlot())) {
             applyChunks();
             askIfDone(nowNanos);

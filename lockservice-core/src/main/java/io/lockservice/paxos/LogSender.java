@@ -18,7 +18,7 @@ import java.util.Map;
  */
 final class LogSender {
     /** More chunks at a time would hardly be faster. */
-    static final int MOST_CHUNKS = 8;
+    static final int MAX_CHUNKS = 8;
 
     private final PaxosHost host;
     private final LogWindow log;
@@ -33,7 +33,7 @@ final class LogSender {
         this.chunkBytes = settings.getInt(PAXOS_CHUNK_BYTES);
         this.retryNanos = settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000;
         // The bus drops what does not fit into its window, and proposals need the other half.
-        this.mostChunks = Math.max(1, Math.min(MOST_CHUNKS, settings.getInt(BUS_WINDOW_BYTES) / 2 / chunkBytes));
+        this.mostChunks = Math.max(1, Math.min(MAX_CHUNKS, settings.getInt(BUS_WINDOW_BYTES) / 2 / chunkBytes));
     }
 
     /**

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  */
 final class OutOfOrderChunks {
     /** As many chunks as two peers may have in flight. */
-    static final int KEPT = 2 * LogSender.MOST_CHUNKS;
+    static final int KEPT = 2 * LogSender.MAX_CHUNKS;
 
     private final TreeMap<Long, List<LogEntry>> byFirstSlot = new TreeMap<>();
 

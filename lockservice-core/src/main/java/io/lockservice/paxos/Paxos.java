@@ -180,16 +180,16 @@ public final class Paxos {
     }
 
     /** Applies chosen slots that an earlier step has left. Called at the start of each step. */
-    public void goOn(long nowNanos) {
+    public void continueWork(long nowNanos) {
         if (leadership.isLeading()) {
             learner.dropLeftWork();
         } else if (hasLeftWork()) {
-            learner.goOn(nowNanos);
+            learner.continueWork(nowNanos);
             leadership.caughtUp(nowNanos);
         }
     }
 
-    /** Whether {@link #goOn} has work. */
+    /** Whether {@link #continueWork} has work. */
     public boolean hasLeftWork() {
         return learner.hasLeftWork() && !leadership.isDiskBehind();
     }

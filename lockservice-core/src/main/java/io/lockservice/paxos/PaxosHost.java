@@ -61,7 +61,7 @@ public interface PaxosHost {
     /** The next slot of the log is chosen and must be applied. */
     void chosen(LogEntry entry);
 
-    /** Whether this step has applied so much that further slots should wait for the next one, see {@link Paxos#goOn}. */
+    /** Whether this step has applied so much that further slots should wait for the next one, see {@link Paxos#continueWork}. */
     default boolean isStepFull() {
         return false;
     }

@@ -27,7 +27,7 @@ public final class CellIdentity {
     /** A member counts as gone after this silence. A running one sends its address every second. */
     public static final long SILENCE_MS = 3_000;
 
-    private static final int MOST_CLAIMS = 64;
+    private static final int MAX_CLAIMS = 64;
 
     private final ReplicaSettings settings;
     private final Paxos paxos;
@@ -176,7 +176,7 @@ public final class CellIdentity {
 
     /** Whether the sender has run beside the member with its number. It is then no successor, even while that member restarts. */
     private boolean isRival(Sender sender) {
-        if (claimedNanos.size() < MOST_CLAIMS) {
+        if (claimedNanos.size() < MAX_CLAIMS) {
             claimedNanos.putIfAbsent(sender.dataIncarnation(), listenedNanos);
         }
         long sinceNanos = claimedNanos.getOrDefault(sender.dataIncarnation(), listenedNanos);

@@ -141,7 +141,7 @@ public sealed interface Message {
     @SuppressWarnings("ArrayRecordComponent") // The methods below compare the bytes.
     record Piece(boolean isOfCall, long checksum, int length, int offset, byte[] bytes) implements Message {
         /** No message is longer. */
-        public static final int MOST_LENGTH = 16 << 20;
+        public static final int MAX_LENGTH = 16 << 20;
 
         @Override
         public boolean equals(Object other) {

@@ -238,7 +238,7 @@ public final class MessageCodec {
 
     private static Message readPiece(WireReader in) {
         Message.Piece piece = new Message.Piece(in.bool(), in.number(), in.smallNumber(), in.smallNumber(), in.bytes());
-        if (piece.length() > Message.Piece.MOST_LENGTH || piece.bytes().length > piece.length() - piece.offset()) {
+        if (piece.length() > Message.Piece.MAX_LENGTH || piece.bytes().length > piece.length() - piece.offset()) {
             throw new WireException("a piece that fits into no message");
         }
         return piece;

@@ -17,7 +17,7 @@ final class PreferredLeader {
     private static final int STEADY_LEASES = 30;
 
     /** Each recent hand-over doubles that time, because the preferred replica may keep failing. */
-    private static final int MOST_DOUBLINGS = 6;
+    private static final int MAX_DOUBLINGS = 6;
 
     /** Hand-overs are forgotten after this many leases without one. That is longer than the longest wait. */
     private static final int REMEMBERED_LEASES = 3_600;
@@ -45,7 +45,7 @@ final class PreferredLeader {
         if (nowNanos - handedNanos >= REMEMBERED_LEASES * leaseNanos) {
             handOvers = 0;
         }
-        long steadyNanos = (STEADY_LEASES * leaseNanos) << Math.min(handOvers, MOST_DOUBLINGS);
+        long steadyNanos = (STEADY_LEASES * leaseNanos) << Math.min(handOvers, MAX_DOUBLINGS);
         for (int id : fit) {
             long sinceNanos = fitSinceNanos.computeIfAbsent(id, first -> nowNanos);
             if (nowNanos - sinceNanos >= steadyNanos && !leadership.isReconfiguring()) {

@@ -20,10 +20,10 @@ final class Reads {
     private static final int SEARCH_BYTES = ReplySize.PAGE_BYTES / 4;
 
     /** All streams of events may read after the same write, and each reply is a write to a socket. */
-    private static final int MOST_IN_A_STEP = 1_000;
+    private static final int MAX_IN_A_STEP = 1_000;
 
     /** Reads wait once a step has this much, however large the heap is. */
-    private static final long MOST_BYTES = 4L * ReplySize.PAGE_BYTES;
+    private static final long MAX_BYTES = 4L * ReplySize.PAGE_BYTES;
 
     /** To pass over a revision or a session takes about as long as this much of a list. */
     private static final int PASSED_BYTES = 10;
@@ -31,7 +31,7 @@ final class Reads {
     private final Function<ClientCall, Reply> read;
     private final IntSupplier sessions;
     private final FairQueue<Runnable> waiting = new FairQueue<>();
-    private long mostBytes = MOST_BYTES;
+    private long mostBytes = MAX_BYTES;
     private long bytes;
     private int count;
 
@@ -43,7 +43,7 @@ final class Reads {
 
     /** Sets the size of the lists in the replies of one step, see {@link ReplySize}. One reply is always possible. */
     void limit(long stepBytes) {
-        mostBytes = Math.max(ReplySize.PAGE_BYTES, Math.min(MOST_BYTES, stepBytes));
+        mostBytes = Math.max(ReplySize.PAGE_BYTES, Math.min(MAX_BYTES, stepBytes));
     }
 
     /** Starts a step with the reads that had no room in earlier ones. */
@@ -56,7 +56,7 @@ final class Reads {
     }
 
     private boolean takesRoom() {
-        return bytes < mostBytes && count++ < MOST_IN_A_STEP;
+        return bytes < mostBytes && count++ < MAX_IN_A_STEP;
     }
 
     /** Whether reads wait for the next step. */

@@ -65,7 +65,7 @@ public final class Replica {
     private static final long STALL_NANOS = 250_000_000;
 
     /** A busy replica checks its deadlines more often than this, but renews {@link #lastSeen} only so often. */
-    private static final long LOOK_EVERY_NANOS = 50_000_000;
+    private static final long POLL_INTERVAL_NANOS = 50_000_000;
 
     /** A follower applies about this many chunks in a step, counted in commands, events and told sessions. */
     private static final int CHUNKS_IN_A_STEP = 10;
@@ -246,7 +246,7 @@ public final class Replica {
         term.stepped(pauseNanos, lateNanos, pauseNanos >= STALL_NANOS);
         reads.startStep();
         appliedWork = 0;
-        paxos.goOn(nanos);
+        paxos.continueWork(nanos);
         outbox.release();
         boolean isDisturbed = false;
         for (Input input : inputs) {
@@ -260,7 +260,7 @@ public final class Replica {
             outbox.release();
         }
         gateway.processDueCalls(nanos);
-        term.goOn();
+        term.continueWork();
         leadership.flush(nanos);
         outbox.release();
         term.endStep();
@@ -335,7 +335,7 @@ public final class Replica {
         heaps.tick(nowNanos);
         gateway.raiseIncarnationAbove(state.incarnationOf(settings.replicaId()));
         reportToPeers();
-        if (nowNanos - seenNanos >= LOOK_EVERY_NANOS || leadership.leader() != seenLeader) {
+        if (nowNanos - seenNanos >= POLL_INTERVAL_NANOS || leadership.leader() != seenLeader) {
             lastSeen = describeCell();
             seenNanos = nowNanos;
             seenLeader = leadership.leader();

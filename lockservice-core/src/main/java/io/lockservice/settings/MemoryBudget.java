@@ -12,7 +12,7 @@ public record MemoryBudget(long heapBytes) {
     public static final int CONNECTION_BYTES = 12 << 10;
 
     private static final long MIB = 1 << 20;
-    private static final long MOST_BYTES = 64 * MIB;
+    private static final long MAX_BYTES = 64 * MIB;
 
     /** The limit for the state. In a small heap the program itself needs most of the memory. */
     public long stateBytes() {
@@ -45,12 +45,12 @@ public record MemoryBudget(long heapBytes) {
 
     /** For the bodies and long headers of requests that are not answered yet. Reading a body takes up to twice its length. */
     public long bodyBytes() {
-        return Math.min(MOST_BYTES, heapBytes / 64);
+        return Math.min(MAX_BYTES, heapBytes / 64);
     }
 
     /** For replies that clients have not received yet. Replies that cannot be refused may take as much again. */
     public long replyBytes() {
-        return Math.min(MOST_BYTES, heapBytes / 64);
+        return Math.min(MAX_BYTES, heapBytes / 64);
     }
 
     /** For requests whose headers have not arrived in full, or that wait behind another one on their connection. */

@@ -20,7 +20,7 @@ public final class SnapshotDonor {
     /** The cost of the log is noted this often within the cost of the state. */
     private static final int MARKS_IN_A_STATE = 8;
 
-    private static final int MOST_MARKS = 128;
+    private static final int MAX_MARKS = 128;
 
     private final TransferHost host;
     private final long leastBytes;
@@ -55,7 +55,7 @@ public final class SnapshotDonor {
         if (marks.isEmpty() || logBytes - markedBytes >= transferBytes() / MARKS_IN_A_STATE) {
             markedBytes = logBytes;
             marks.put(entry.slot() - 1, logBytes);
-            if (marks.size() > MOST_MARKS) {
+            if (marks.size() > MAX_MARKS) {
                 marks.pollFirstEntry();
             }
         }

@@ -14,7 +14,7 @@ public final class WireWriter {
     private static final int SPARE_BYTES = 64;
 
     /** No budget counts the buffers of writers, so one large file must not enlarge them for good. */
-    private static final int MOST_KEPT_BYTES = 2 << 20;
+    private static final int MAX_KEPT_BYTES = 2 << 20;
 
     private final boolean measures;
     private byte[] buffer;
@@ -77,7 +77,7 @@ public final class WireWriter {
     public void clear() {
         passed = 0;
         length = 0;
-        if (buffer.length > MOST_KEPT_BYTES) {
+        if (buffer.length > MAX_KEPT_BYTES) {
             buffer = new byte[SPARE_BYTES];
         }
     }

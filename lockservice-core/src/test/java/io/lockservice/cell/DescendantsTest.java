@@ -86,7 +86,7 @@ final class DescendantsTest {
 
     @Test
     void aSearchLooksAtALimitedNumberOfNodes() {
-        for (int i = 0; i < Descendants.MOST_EXAMINED; i++) {
+        for (int i = 0; i < Descendants.MAX_EXAMINED; i++) {
             files("t/" + i);
         }
         files("t/last");
@@ -133,7 +133,7 @@ final class DescendantsTest {
 
         files("t/closed/open/plan");
         teams.may(A, Teams.setTree("t/closed/open", B));
-        for (int i = 0; i <= Descendants.MOST_EXAMINED; i++) {
+        for (int i = 0; i <= Descendants.MAX_EXAMINED; i++) {
             files("t/closed/plan" + i);
         }
 

@@ -67,7 +67,7 @@ final class LimitsTest {
                 16L));
         // These count only once a leader has set the size of a chunk.
         known.putAll(Map.of(
-                "CommandConflicts.MOST_EXAMINED",
+                "CommandConflicts.MAX_EXAMINED",
                 100L,
                 "PendingWork.ANNOUNCEMENTS_IN_A_CHANGE",
                 4L,
@@ -76,36 +76,36 @@ final class LimitsTest {
         // These affect only reads and the count of the heap.
         known.put("CommandFailed.serialVersionUID", 1L);
         known.put("EntryPoints.MOST", 1_000L);
-        known.putAll(Map.of("HistoryReads.MOST_EXAMINED", 5_000L, "RollbackPlanner.MOST_NAMES", 50_000L));
-        known.putAll(Map.of("RollbackPlanner.MOST_LISTED", 1_000L, "RollbackPlanner.MOST_IN_A_TRANSACTION", 500L));
-        known.put("SessionContents.MOST_BYTES_PER_CHAR", 6L);
+        known.putAll(Map.of("HistoryReads.MAX_EXAMINED", 5_000L, "RollbackPlanner.MAX_NAMES", 50_000L));
+        known.putAll(Map.of("RollbackPlanner.MAX_LISTED", 1_000L, "RollbackPlanner.MAX_IN_A_TRANSACTION", 500L));
+        known.put("SessionContents.MAX_BYTES_PER_CHAR", 6L);
         known.putAll(Map.of("Node.DRAIN_ROOM_BYTES", 1_000L, "Node.MARK_BYTES", 150L));
-        known.putAll(Map.of("Queries.MOST_HIDDEN_LOCKS", 5_000L, "PendingTrees.TREE_BYTES", 8_000L));
-        known.putAll(Map.of("Descendants.MOST_EXAMINED", 5_000L, "PendingDeliveries.DELIVERY_BYTES", 300L));
-        known.putAll(Map.of("PendingChanges.MOST_EXAMINED", 100L, "CallConflicts.MOST_OF_A_SESSION", 1_000L));
-        known.putAll(Map.of("IndexedList.FEW", 16L, "SortedTree.SLACK", 3L, "WaitCycle.MOST_LOOKED_BACK", 1_000L));
-        known.putAll(Map.of("HistoryReads.MOST_OFFERED", 10L, "ProtectedDeletions.ENTRY_BYTES", 40L));
-        known.putAll(Map.of("UnnotedChunks.LEAST_SIZE", 100L, "UnnotedChunks.LONGEST_MS", 30_000L));
-        known.put("UnnotedChunks.MOST_REVISIONS_BETWEEN", 100L);
+        known.putAll(Map.of("Queries.MAX_HIDDEN_LOCKS", 5_000L, "PendingTrees.TREE_BYTES", 8_000L));
+        known.putAll(Map.of("Descendants.MAX_EXAMINED", 5_000L, "PendingDeliveries.DELIVERY_BYTES", 300L));
+        known.putAll(Map.of("PendingChanges.MAX_EXAMINED", 100L, "CallConflicts.MAX_OF_A_SESSION", 1_000L));
+        known.putAll(Map.of("IndexedList.FEW", 16L, "SortedTree.SLACK", 3L, "WaitCycle.MAX_LOOKED_BACK", 1_000L));
+        known.putAll(Map.of("HistoryReads.MAX_OFFERED", 10L, "ProtectedDeletions.ENTRY_BYTES", 40L));
+        known.putAll(Map.of("UnnotedChunks.MIN_SIZE", 100L, "UnnotedChunks.LONGEST_MS", 30_000L));
+        known.put("UnnotedChunks.MAX_REVISIONS_BETWEEN", 100L);
         // These count only with the history's notes.
-        known.putAll(Map.of("ClockDoubts.MOST", 32L, "ClockDoubts.MOST_EXAMINED", 10_000L));
+        known.putAll(Map.of("ClockDoubts.MOST", 32L, "ClockDoubts.MAX_EXAMINED", 10_000L));
         known.putAll(Map.of("ClockDoubts.OPEN", Long.MAX_VALUE, "ClockDoubts.TOLERANCE_MS", 1_000L));
-        known.put("History.MOST_LATER_ACLS", 8L);
+        known.put("History.MAX_LATER_ACLS", 8L);
         // This one counts only for long names and attributes.
-        known.put("EventLog.MOST_LONG_CHARS", 256L << 10);
+        known.put("EventLog.MAX_LONG_CHARS", 256L << 10);
         // These count only once the history has begun.
         known.putAll(Map.of("History.DEFAULT_VERSIONS", 20L, "History.HEAP_SHARE", 8L));
-        known.put("History.MOST_DROPPED", 10_000L);
+        known.put("History.MAX_DROPPED", 10_000L);
         known.putAll(Map.of("HistoryRules.MOST", 2_000L, "PastVersion.FIXED_BYTES", 450L));
         // This one counts only in the files view.
-        known.put("FilesView.MOST_SEARCHED", 32L);
+        known.put("FilesView.MAX_SEARCHED", 32L);
         // This one counts only with strict ACLs.
         known.put("AclRules.MOST", 2_000L);
         // These constants affect how data is stored or read, not the data itself.
         known.putAll(Map.of(
                 "EventLog.BLOCK",
                 1_024L,
-                "Namespace.MOST_UNSUMMED",
+                "Namespace.MAX_UNSUMMED",
                 1_000L,
                 "AclPages.NODES_LOOKED_AT",
                 10_000L,

@@ -150,7 +150,7 @@ final class TreeWritesTest {
     @Test
     void aListPassesOverHiddenLocksInPages() {
         teams.rule("hidden", A, A, A);
-        for (int i = 0; i <= Queries.MOST_HIDDEN_LOCKS; i++) {
+        for (int i = 0; i <= Queries.MAX_HIDDEN_LOCKS; i++) {
             teams.may(A, TestCell.acquire("hidden/" + i, LockMode.EXCLUSIVE, 0));
         }
         teams.may(A, TestCell.acquire("visible", LockMode.EXCLUSIVE, 0));

@@ -48,9 +48,9 @@ class GatewayTest {
     void aCallIsSentToTheLeaderAndRetriedWithTheSameRequestId() {
         host.leader = 2;
         call(1, WRITE, 5_000, 0);
-        look(0, 299);
+        processDueCalls(0, 299);
         assertEquals(List.of("2<-1/1"), host.brought());
-        look(300, 800);
+        processDueCalls(300, 800);
         assertEquals(List.of("2<-1/1", "2<-1/1"), host.brought());
         assertTrue(host.responses.isEmpty());
     }
@@ -74,7 +74,7 @@ class GatewayTest {
     void aKeepAliveIsRarelyRetriedWhileItWaits() {
         host.leader = 2;
         call(1, new Request.KeepAlive("s", 3_000, 0), 5_000, 0);
-        look(0, 3_000);
+        processDueCalls(0, 3_000);
         assertEquals(2, host.brought().size());
     }
 
@@ -109,7 +109,7 @@ class GatewayTest {
         gateway.processDueCalls(100 * MS);
 
         assertEquals(300 * MS, gateway.nanosUntilDue(100 * MS));
-        look(101, 400);
+        processDueCalls(101, 400);
         assertEquals(answered + 2, host.brought().size(), "the open call is still retried");
     }
 
@@ -117,7 +117,7 @@ class GatewayTest {
     void retriesBecomeRarerButNeverEnd() {
         host.leader = 2;
         call(1, WRITE, 60_000, 0);
-        look(0, 59_900);
+        processDueCalls(0, 59_900);
         int repeats = host.brought().size();
         assertTrue(repeats > 25 && repeats < 35, "brought " + repeats + " times in a minute");
     }
@@ -125,7 +125,7 @@ class GatewayTest {
     @Test
     void aCallThatArrivesWithoutALeaderIsSentToTheNextOne() {
         call(1, WRITE, 5_000, 0);
-        look(0, 500);
+        processDueCalls(0, 500);
         assertEquals(List.of(), host.brought());
         host.leader = 3;
         gateway.processDueCalls(501 * MS);
@@ -214,9 +214,9 @@ class GatewayTest {
     void callsHandledByThisReplicaAreNotResentEarly() {
         host.leader = SELF;
         call(1, WRITE, 5_000, 0);
-        look(0, 1_999);
+        processDueCalls(0, 1_999);
         assertEquals(1, host.brought().size());
-        look(2_000, 2_000);
+        processDueCalls(2_000, 2_000);
         assertEquals(2, host.brought().size());
     }
 
@@ -229,7 +229,7 @@ class GatewayTest {
         gateway.abandonCall(2);
         gateway.abandonCall(3);
         assertEquals(List.of("2<-1", "2<-2"), host.gone);
-        look(0, 400);
+        processDueCalls(0, 400);
         assertEquals(List.of("2<-1/2", "2<-2/2"), host.brought(), "nothing is brought again");
     }
 
@@ -238,7 +238,7 @@ class GatewayTest {
         call(1, WRITE, 5_000, 0);
         gateway.abandonCall(1);
         host.leader = 2;
-        look(0, 400);
+        processDueCalls(0, 400);
         assertEquals(List.of(), host.brought());
     }
 
@@ -246,7 +246,7 @@ class GatewayTest {
     void theLeaderIsToldOfACallThatTimedOut() {
         host.leader = 2;
         call(1, WRITE, 1_000, 0);
-        look(0, 1_000);
+        processDueCalls(0, 1_000);
         assertEquals(List.of("2<-1"), host.gone);
     }
 
@@ -349,10 +349,10 @@ class GatewayTest {
     void aCallThatTimedOutIsAnsweredAndNotResent() {
         host.leader = 2;
         call(1, WRITE, 1_000, 0);
-        look(0, 1_000);
+        processDueCalls(0, 1_000);
         assertEquals(ProblemCode.TIMED_OUT, host.problem(1));
         int brought = host.brought().size();
-        look(1_001, 5_000);
+        processDueCalls(1_001, 5_000);
         assertEquals(brought, host.brought().size());
     }
 
@@ -361,13 +361,13 @@ class GatewayTest {
     void aTimeoutSaysNothingWasDoneOnlyIfTheCallWasNeverSent() {
         call(1, READ, 1_000, 0);
         call(2, new Request.RemoveReplica(3, true), 1_000, 0);
-        look(0, 1_000);
+        processDueCalls(0, 1_000);
         assertTrue(host.detail(1).contains("nothing was changed"), host.detail(1));
         assertTrue(host.detail(2).contains("nothing was changed"), "nobody was asked: " + host.detail(2));
         host.leader = 2;
         call(3, new Request.RemoveReplica(3, true), 1_000, 1_001);
         call(4, WRITE, 1_000, 1_001);
-        look(1_001, 2_001);
+        processDueCalls(1_001, 2_001);
         assertTrue(host.detail(3).contains("the cell may have been changed"), host.detail(3));
         assertTrue(host.detail(4).contains("the write may have been done"), host.detail(4));
     }
@@ -378,10 +378,10 @@ class GatewayTest {
         Request acquire = new Request.Acquire(
                 new Name("/ls/sim/l"), LockMode.EXCLUSIVE, 10_000, false, LockCreation.PERMANENT, "");
         call(1, acquire, 1_000, 0);
-        look(0, 10_900);
+        processDueCalls(0, 10_900);
         assertTrue(host.responses.isEmpty());
         assertEquals(List.of(10_000L, 9_700L), host.waitLeftMs.subList(0, 2));
-        look(10_901, 11_000);
+        processDueCalls(10_901, 11_000);
         assertEquals(ProblemCode.TIMED_OUT, host.problem(1));
     }
 
@@ -634,7 +634,7 @@ class GatewayTest {
         gateway.onAnswer(INCARNATION, callId, BY_TWO, DONE, id -> {});
     }
 
-    private void look(long fromMs, long throughMs) {
+    private void processDueCalls(long fromMs, long throughMs) {
         for (long ms = fromMs; ms <= throughMs; ms++) {
             gateway.processDueCalls(ms * MS);
         }

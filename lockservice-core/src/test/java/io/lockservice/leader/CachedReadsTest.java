@@ -216,7 +216,7 @@ class CachedReadsTest extends CachingFixture {
 
     @Test
     void theCopiesOfOneSessionAreBounded() {
-        int most = CacheEntries.MOST_OF_A_SESSION;
+        int most = CacheEntries.MAX_OF_A_SESSION;
         boolean all = Stream.iterate(0, i -> i + 1)
                 .limit(most)
                 .allMatch(i -> reads("reader", new Request.ReadFile(ROOT.child("n" + i))));

@@ -118,7 +118,7 @@ class CachesAndLeasesTest extends CachingFixture {
 
     @Test
     void readingANodeAgainDoesNotCountTwiceForTheLimit() {
-        for (int i = 0; i < CacheEntries.MOST_OF_A_SESSION; i++) {
+        for (int i = 0; i < CacheEntries.MAX_OF_A_SESSION; i++) {
             reads("reader", new Request.ReadFile(ROOT.child("n" + i)));
         }
         assertTrue(reads("reader", new Request.ReadFile(ROOT.child("n7"))));

@@ -283,7 +283,7 @@ final class LeadingAlone {
     }
 
     private void endStep() {
-        term.goOn();
+        term.continueWork();
         term.endStep();
     }
 

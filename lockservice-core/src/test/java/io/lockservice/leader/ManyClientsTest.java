@@ -199,7 +199,7 @@ final class ManyClientsTest {
         crowd.open(3_000, true);
         crowd.each(i -> new Request.Cached(new Request.GetStat(TOP.child("absent" + i), false)));
         LeadingAlone leader = crowd.leader;
-        int large = areClosed ? 2 * ChunkScheduler.MOST_ENDED : 300;
+        int large = areClosed ? 2 * ChunkScheduler.MAX_ENDED : 300;
         for (int i = 0; i < large; i++) {
             String session = "large" + i;
             leader.open(session, areClosed ? LEASE_MS : 100);
@@ -218,7 +218,7 @@ final class ManyClientsTest {
         for (int tick = 0; tick < 2_000 && leader.state().sessionCount() > 3_000; tick++) {
             leader.passMs(10);
             leader.choose(leader.log().size());
-            assertTrue(leader.state().pendingWork().endedSessions() < 2 * ChunkScheduler.MOST_ENDED);
+            assertTrue(leader.state().pendingWork().endedSessions() < 2 * ChunkScheduler.MAX_ENDED);
         }
 
         assertEquals(3_000, leader.state().sessionCount());

@@ -307,7 +307,7 @@ final class MemoryAdmissionTest {
                         new Request.Cached(new Request.ReadFile(name("n".repeat(240) + n))), "reader")))
                 .cacheable();
 
-        long copies = IntStream.range(0, CacheEntries.MOST_OF_A_SESSION)
+        long copies = IntStream.range(0, CacheEntries.MAX_OF_A_SESSION)
                 .takeWhile(isCached)
                 .count();
 

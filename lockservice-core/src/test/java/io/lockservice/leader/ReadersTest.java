@@ -74,7 +74,7 @@ class ReadersTest extends CachingFixture {
     @Test
     void aDirectoryThatIsTooLargeToCheckIsNotCacheable() {
         restrict(FILE, "team");
-        for (int i = 1; i < CacheReaders.MOST_CHECKED; i++) {
+        for (int i = 1; i < CacheReaders.MAX_CHECKED; i++) {
             done(write(CHILD.child("n" + i)));
         }
         assertTrue(bKeeps(new Request.GetStat(CHILD, false)));

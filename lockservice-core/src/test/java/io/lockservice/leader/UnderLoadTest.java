@@ -136,7 +136,7 @@ final class UnderLoadTest {
             step(writers);
         }
 
-        writers.forEach(Writer::goOn);
+        writers.forEach(Writer::writeNext);
 
         assertEquals(writers.size(), leader.log().size());
     }
@@ -267,7 +267,7 @@ final class UnderLoadTest {
     }
 
     private void step(List<Writer> writers) {
-        writers.forEach(Writer::goOn);
+        writers.forEach(Writer::writeNext);
         leader.chooseOneIfAny();
     }
 
@@ -283,7 +283,7 @@ final class UnderLoadTest {
             round = number * 1_000_000;
         }
 
-        void goOn() {
+        void writeNext() {
             if (last != 0 && !isAnswered(last)) {
                 return;
             } else if (next.isEmpty()) {

@@ -66,7 +66,7 @@ final class FullStepsTest {
         int steps = 0;
         for (; follower.paxos.hasLeftWork(); steps++) {
             follower.room = ROOM;
-            follower.paxos.goOn(cell.nowNanos);
+            follower.paxos.continueWork(cell.nowNanos);
             assertTrue(follower.room >= 0);
         }
         return steps;

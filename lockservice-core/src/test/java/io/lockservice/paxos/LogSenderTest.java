@@ -39,7 +39,7 @@ class LogSenderTest {
                 sender.serve(PEER, lacks, 0, 0);
             }
         }
-        assertEquals(LogSender.MOST_CHUNKS, mostInOneTrip);
+        assertEquals(LogSender.MAX_CHUNKS, mostInOneTrip);
     }
 
     @Test

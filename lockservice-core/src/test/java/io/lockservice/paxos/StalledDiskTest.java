@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class StalledDiskTest {
     private static final int COMMAND_BYTES = 10_000;
-    private static final long MOST_BYTES = Leadership.LEAST_UNSYNCED_BYTES + 4 * COMMAND_BYTES;
+    private static final long MAX_BYTES = Leadership.MIN_UNSYNCED_BYTES + 4 * COMMAND_BYTES;
     private static final Settings SMALL = Settings.DEFAULT
             .with(CLOCK_DRIFT_PERCENT, 1)
             .with(HTTP_MAX_BODY_BYTES, 1 << 18)
@@ -39,7 +39,7 @@ class StalledDiskTest {
             cell.run(10);
         }
         assertEquals(300, leader.applied().size());
-        assertTrue(slow.unsyncedBytes() < MOST_BYTES, slow.unsyncedBytes() + " bytes wait for the disk");
+        assertTrue(slow.unsyncedBytes() < MAX_BYTES, slow.unsyncedBytes() + " bytes wait for the disk");
 
         slow.holdJournal = false;
         cell.run(5_000);
@@ -58,7 +58,7 @@ class StalledDiskTest {
         assertFalse(leader.leading);
         PaxosFixture.Node successor = cell.elect();
         assertNotEquals(leader.id, successor.id);
-        assertTrue(leader.unsyncedBytes() < MOST_BYTES, leader.unsyncedBytes() + " bytes wait for the disk");
+        assertTrue(leader.unsyncedBytes() < MAX_BYTES, leader.unsyncedBytes() + " bytes wait for the disk");
         assertTrue(successor.propose("goes on"));
         cell.run(10);
         assertEquals("goes on", successor.applied().get(successor.applied().size() - 1));
@@ -70,7 +70,7 @@ class StalledDiskTest {
         PaxosFixture.Node leader = cell.elect();
         PaxosFixture.Node slow = cell.other((id, node) -> node != leader);
         leader.holdJournal = true;
-        for (int i = 0; leader.unsyncedBytes() <= Leadership.LEAST_UNSYNCED_BYTES - COMMAND_BYTES; i++) {
+        for (int i = 0; leader.unsyncedBytes() <= Leadership.MIN_UNSYNCED_BYTES - COMMAND_BYTES; i++) {
             assertTrue(leader.propose(command(i)));
             cell.run(10);
         }
@@ -80,8 +80,8 @@ class StalledDiskTest {
             cell.run(500);
         }
         assertTrue(leader.leading);
-        assertTrue(leader.unsyncedBytes() > Leadership.LEAST_UNSYNCED_BYTES);
-        assertTrue(leader.unsyncedBytes() < MOST_BYTES, leader.unsyncedBytes() + " bytes wait for the disk");
+        assertTrue(leader.unsyncedBytes() > Leadership.MIN_UNSYNCED_BYTES);
+        assertTrue(leader.unsyncedBytes() < MAX_BYTES, leader.unsyncedBytes() + " bytes wait for the disk");
 
         slow.holdJournal = false;
         cell.run(1_000);
@@ -99,7 +99,7 @@ class StalledDiskTest {
             taken++;
             alone.run(10);
         }
-        assertTrue(leader.unsyncedBytes() < MOST_BYTES);
+        assertTrue(leader.unsyncedBytes() < MAX_BYTES);
         leader.holdJournal = false;
         alone.run(1_000);
         assertEquals(taken, leader.applied().size());

@@ -93,7 +93,7 @@ final class CellIdentityTest {
         cluster.partition(2);
         cluster.host(2).stop();
         cluster.run(SETTLE_MS);
-        cluster.host(2).goOn();
+        cluster.host(2).resume();
         cluster.run(10);
 
         assertEquals(REFUSE, judge(1, CellId.NONE, HELLO));

@@ -15,7 +15,7 @@ class FailOverTest {
     private static final int KILLS = 30;
 
     /** A short lease, a random delay of up to 150 ms, and a few messages and syncs. */
-    private static final long MOST_MS = 650;
+    private static final long MAX_MS = 650;
 
     private final ScriptedCell cell = new ScriptedCell(3);
 
@@ -32,7 +32,7 @@ class FailOverTest {
             waitedMs.add(writeAt(cell.replica(leader.id() % 3 + 1)));
             leader.start();
         }
-        assertTrue(waitedMs.stream().allMatch(each -> each <= MOST_MS), () -> "clients waited for " + waitedMs + " ms");
+        assertTrue(waitedMs.stream().allMatch(each -> each <= MAX_MS), () -> "clients waited for " + waitedMs + " ms");
     }
 
     private long writeAt(ScriptedReplica follower) {

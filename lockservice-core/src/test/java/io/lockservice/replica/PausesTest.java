@@ -55,9 +55,9 @@ class PausesTest {
         long epoch = cell.status(leader).epoch();
         cell.hosts().forEach(Host::stop);
         cell.run(pauseMs);
-        followers.forEach(Host::goOn);
+        followers.forEach(Host::resume);
         cell.run(100);
-        cell.host(leader).goOn();
+        cell.host(leader).resume();
         cell.run(3_000);
 
         assertEquals(epoch, cell.status(leader).epoch());
@@ -74,7 +74,7 @@ class PausesTest {
         for (int i = 0; i < 15; i++) {
             followers.forEach(Host::stop);
             cell.run(300);
-            followers.forEach(Host::goOn);
+            followers.forEach(Host::resume);
             cell.run(5);
         }
         assertNotEquals(leader, cell.status(follower).leader());
@@ -88,7 +88,7 @@ class PausesTest {
         assertNotEquals(0, cell.leader());
         assertReason(follower, "replica " + leader + " was silent for [4-7].. ms");
 
-        cell.host(leader).goOn();
+        cell.host(leader).resume();
         cell.run(100);
         assertReason(leader, "another replica has called an election; .* was paused for about (8|9|10).. ms");
     }
@@ -104,7 +104,7 @@ class PausesTest {
     void aLeaderThatStandsAgainWasNotSilent() {
         followers.forEach(Host::stop);
         cell.run(2_500);
-        followers.forEach(Host::goOn);
+        followers.forEach(Host::resume);
         cell.run(1_000);
         assertReason(follower, "replica " + leader + " has called a new election.*");
     }
@@ -143,7 +143,7 @@ class PausesTest {
         cell.host(leader).stop();
         var call = cell.call(follower, WRITE, timeoutMs);
         cell.run(pauseMs);
-        cell.host(leader).goOn();
+        cell.host(leader).resume();
         cell.run(100);
         return Check.present(call.get(), "an answer").reply();
     }

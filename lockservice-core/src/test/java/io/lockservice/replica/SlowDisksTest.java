@@ -163,7 +163,7 @@ class SlowDisksTest {
         assertServesFor(2);
         cell.host(leader).stop();
         cell.run(1_500);
-        cell.host(leader).goOn();
+        cell.host(leader).resume();
         cell.run(200);
         assertServesFor(5);
     }

@@ -195,7 +195,7 @@ final class SlowLineTest {
     }
 
     private void narrow(int mbit, int roundTripMs) {
-        cluster.network().narrow(FAR, mbit * 125_000L, roundTripMs * MS / 2, SendQueue.LEAST_ENVELOPE_BYTES);
+        cluster.network().narrow(FAR, mbit * 125_000L, roundTripMs * MS / 2, SendQueue.MIN_ENVELOPE_BYTES);
     }
 
     private void fill(int fileBytes) {

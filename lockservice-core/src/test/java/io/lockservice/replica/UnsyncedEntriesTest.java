@@ -44,7 +44,7 @@ class UnsyncedEntriesTest {
                 || !isOf(PaxosMessage.ChosenEntries.class, sent));
         scene.cell.run(3_000);
         scene.cell.deliverAll();
-        scene.observer.disk().goOn();
+        scene.observer.disk().resume();
         scene.cell.run(5_000);
         scene.cell.replicas().forEach(each -> assertEquals("acknowledged", each.readHere("color")));
     }

@@ -147,7 +147,7 @@ final class MildFaults {
         cluster.run(ms);
         for (Host host : shuffled(hosts)) {
             cluster.run(random.nextInt(10));
-            host.goOn();
+            host.resume();
         }
     }
 

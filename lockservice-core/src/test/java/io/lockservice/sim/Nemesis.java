@@ -90,7 +90,7 @@ final class Nemesis {
             }
             host.loseReports(false);
             host.callOff();
-            host.goOn();
+            host.resume();
             host.start();
         }
     }
@@ -121,12 +121,12 @@ final class Nemesis {
             }
             case STOP -> {
                 host.stop();
-                later(2_000, host::goOn);
+                later(2_000, host::resume);
             }
             case STOP_AT_EFFECT -> host.stopAfterEffects(random.nextInt(6), random.nextLong(2_000 * MS));
             case SUSPEND -> {
                 host.suspend();
-                later(2_500, host::goOn);
+                later(2_500, host::resume);
             }
             case PARTITION -> {
                 partition(host);
@@ -247,7 +247,7 @@ final class Nemesis {
     private void stallOnceBehind(Host host, long withinMs) {
         if (host.isRunning() && cluster.status(host.id()).leader() != 0) {
             after(plan.conditions().settings().get(CLOCK_TICK_MS), host::stop);
-            after(400, host::goOn);
+            after(400, host::resume);
         } else if (withinMs > 0) {
             after(1, () -> stallOnceBehind(host, withinMs - 1));
         }

@@ -441,7 +441,7 @@ public final class Simulation {
         Host leader = cluster.host(cluster.awaitLeader());
         leader.stop();
         cluster.run(HELD_UP_MS);
-        leader.goOn();
+        leader.resume();
     }
 
     private long epoch() {

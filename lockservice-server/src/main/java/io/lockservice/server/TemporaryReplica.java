@@ -49,9 +49,9 @@ record TemporaryReplica(CellConfig config, CellConfig.Member member, CellId cell
      * Only transfers of this many different checkpoints count as progress. If none of them could be used, the next one
      * would probably not help.
      */
-    private static final int MOST_FILES = 3;
+    private static final int MAX_FILES = 3;
 
-    private static final long LOOK_EVERY_MS = 20;
+    private static final long POLL_INTERVAL_MS = 20;
 
     /**
      * Sends only requests for data. The temporary replica uses this replica's address and id, so the others would treat
@@ -108,13 +108,13 @@ record TemporaryReplica(CellConfig config, CellConfig.Member member, CellId cell
                 return Future.succeededFuture();
             });
             while (parts.driver().status().appliedSlot() < slot) {
-                answers.look(
+                answers.recordProgress(
                         parts.driver().status().appliedSlot(), parts.driver().isInstalling());
                 if (answers.quietMs() > LEASES_OF_SILENCE * config.settings().get(PAXOS_LEASE_MS)) {
                     throw new IOException("no other replica gives its state");
                 }
                 try {
-                    Throwable cause = failure.get(LOOK_EVERY_MS, TimeUnit.MILLISECONDS);
+                    Throwable cause = failure.get(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
                     throw new IOException(cause.getMessage(), cause);
                 } catch (TimeoutException goesOn) {
                     // The temporary replica is still catching up.
@@ -151,7 +151,7 @@ record TemporaryReplica(CellConfig config, CellConfig.Member member, CellId cell
                 Chunk chunk = fetched.chunk();
                 boolean isAnother = !fetchedBytes.containsKey(chunk.name());
                 long before = fetchedBytes.getOrDefault(chunk.name(), 0L);
-                if (chunk.endOffset() > before && (!isAnother || fetchedBytes.size() < MOST_FILES)) {
+                if (chunk.endOffset() > before && (!isAnother || fetchedBytes.size() < MAX_FILES)) {
                     fetchedBytes.put(chunk.name(), chunk.endOffset());
                     nanos = System.nanoTime();
                 }
@@ -162,7 +162,7 @@ record TemporaryReplica(CellConfig config, CellConfig.Member member, CellId cell
          * Called on the waiting thread. Reading a fetched checkpoint takes minutes if it is large. That time is no silence of
          * the others, so it does not count.
          */
-        void look(long slot, boolean isInstalling) {
+        void recordProgress(long slot, boolean isInstalling) {
             long nowNanos = System.nanoTime();
             if (slot > appliedSlot) {
                 appliedSlot = slot;

@@ -31,10 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleServicesTest {
     private static final int SERVICES = 1_000;
     private static final int INSTANCES = 3_000;
-    private static final int MOST_OPERATIONS = 128;
+    private static final int MAX_OPERATIONS = 128;
 
     /** About four screens of a phone. */
-    private static final int MOST_PIXELS = 3_500;
+    private static final int MAX_PIXELS = 3_500;
 
     private static final String DIRECTORY = "/ls/local/services";
     private static final String ODD = "<b>\"it's\" 100%25 #1?a=b&c+d,ü";
@@ -92,8 +92,8 @@ class ConsoleServicesTest {
                     .put("metadata", JsonObject.of("zone", "one", "version", "2.14.1"));
             operations.add(write(DIRECTORY + "/big/pod-%04d".formatted(i), instance));
         }
-        for (int from = 0; from < operations.size(); from += MOST_OPERATIONS) {
-            List<JsonObject> some = operations.subList(from, Math.min(operations.size(), from + MOST_OPERATIONS));
+        for (int from = 0; from < operations.size(); from += MAX_OPERATIONS) {
+            List<JsonObject> some = operations.subList(from, Math.min(operations.size(), from + MAX_OPERATIONS));
             calls.send("POST", "/v1/txn", JsonObject.of("then", some).encode());
         }
     }
@@ -210,7 +210,7 @@ class ConsoleServicesTest {
                     browser.save(IMAGES.resolve(what + ".png"));
                     browser.check(what);
                     int height = Integer.parseInt(browser.run("return document.documentElement.scrollHeight"));
-                    assertTrue(height < MOST_PIXELS, what + " is " + height + " pixels high");
+                    assertTrue(height < MAX_PIXELS, what + " is " + height + " pixels high");
                 }
             }
         }

@@ -94,17 +94,17 @@ final class Callbacks {
             } catch (RejectedExecutionException e) {
                 promise.tryComplete();
             }
-            lookForExit(promise, EXIT_CHECK_MS);
+            checkForExit(promise, EXIT_CHECK_MS);
             return promise.future();
         }
 
         /** Each check takes a stack trace, and hundreds of shards may be stopping, so the pauses grow. */
-        private void lookForExit(Promise<Void> stopped, long pauseMs) {
+        private void checkForExit(Promise<Void> stopped, long pauseMs) {
             Thread now = caller;
             if (now != null && UserCode.isExiting(now)) {
                 stopped.tryFail(new CancellationException("the candidate ends the process"));
             } else if (!stopped.future().isComplete()) {
-                loop.after(pauseMs, () -> lookForExit(stopped, Math.min(MAX_EXIT_CHECK_MS, 2 * pauseMs)));
+                loop.after(pauseMs, () -> checkForExit(stopped, Math.min(MAX_EXIT_CHECK_MS, 2 * pauseMs)));
             }
         }
 

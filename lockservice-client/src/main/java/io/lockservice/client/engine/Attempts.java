@@ -283,7 +283,8 @@ public final class Attempts {
 
     /** A caller that repeats a write to learn its outcome would only ask again, without a pause. */
     private boolean waitsForIdentity() {
-        return failover.retries().connection().expectsToken() || operation.timing().firstSentNanos() != null;
+        return failover.retries().connection().expectsToken()
+                || operation.timing().firstSentNanos() != null;
     }
 
     /** Sends the next attempt. */
@@ -449,7 +450,7 @@ public final class Attempts {
                 // An attempt from before the client knew an id has run there.
                 mayBeDone |= !response.refusesCellId();
                 lastFailure = otherCell;
-                goOnAfter(attempt, 0);
+                retryAfter(attempt, 0);
             }
             return;
         }
@@ -491,7 +492,7 @@ public final class Attempts {
             if (!attempt.isKeepAlive() && (isBusy || hasFailedWith(ProblemCode.TIMED_OUT))) {
                 pauseEndNanos = loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(failover.overloadPauseMs());
             }
-            goOnAfter(attempt, isBusy ? retryAfterMs(response) : 0);
+            retryAfter(attempt, isBusy ? retryAfterMs(response) : 0);
         }
     }
 
@@ -523,7 +524,7 @@ public final class Attempts {
         if (failover.retries().connection().wasAccepted()) {
             failover.retries().report(LOG, attempt.address + " no longer accepts this client", refusal, 1);
         }
-        goOnAfter(attempt, 0);
+        retryAfter(attempt, 0);
     }
 
     /**
@@ -584,11 +585,11 @@ public final class Attempts {
         if (TlsFailure.isUntrusted(failure) && !failover.retries().connection().wasAccepted()) {
             untrusted.add(attempt.address);
         }
-        goOnAfter(attempt, atLeastMs);
+        retryAfter(attempt, atLeastMs);
     }
 
     /** An attempt has ended without a final answer. If there is a later one, that decides about the next step. */
-    private void goOnAfter(Attempt attempt, long atLeastMs) {
+    private void retryAfter(Attempt attempt, long atLeastMs) {
         failover.blame(attempt.address);
         // A replica that is only busy is alive, so the calls that wait there stay.
         if (!hasFailedWith(ProblemCode.OVERLOADED, ProblemCode.RATE_LIMITED, ProblemCode.TIMED_OUT)) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OwnWrites implements WriteGuard {
     /** Maximum number of unknown outcomes to remember. If there are more, the session no longer caches anything. */
-    private static final int MOST_UNSETTLED = 1_000;
+    private static final int MAX_UNSETTLED = 1_000;
 
     private final String cell;
     private final List<WriteScope> underWay = new ArrayList<>();
@@ -65,7 +65,7 @@ public final class OwnWrites implements WriteGuard {
         boolean isKnown = failure == null || (failure instanceof LockServiceException said && !said.outcomeUnknown());
         if (!isKnown) {
             Object key = failure instanceof OutcomeUnknownException unknown ? unknown.idempotencyKey() : new Object();
-            if (unsettled.size() < MOST_UNSETTLED) {
+            if (unsettled.size() < MAX_UNSETTLED) {
                 unsettled.put(key, scope);
             } else {
                 tooMany = true;

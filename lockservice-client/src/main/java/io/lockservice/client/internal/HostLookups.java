@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * lookup fails, the name keeps its last addresses: an outage of DNS must not remove a host. Thread-safe, and never blocks.
  */
 public final class HostLookups {
-    private static final int MOST_AT_ONCE = 8;
+    private static final int MAX_AT_ONCE = 8;
 
     /** IPv4 first. Name servers rotate their answers, which is no change. */
     private static final Comparator<InetAddress> ORDER = Comparator.<InetAddress>comparingInt(
@@ -103,7 +103,7 @@ public final class HostLookups {
     private void startWorkers() {
         int more;
         synchronized (this) {
-            more = Math.min(fresh.size() + due.size(), MOST_AT_ONCE - workers);
+            more = Math.min(fresh.size() + due.size(), MAX_AT_ONCE - workers);
             workers += more;
         }
         for (int i = 0; i < more; i++) {

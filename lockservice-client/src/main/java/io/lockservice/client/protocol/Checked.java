@@ -18,7 +18,7 @@ public final class Checked {
 
     private static final String ROOT = "/ls/";
 
-    private static final int MOST_QUOTED = 200;
+    private static final int MAX_QUOTED = 200;
 
     private Checked() {}
 
@@ -44,7 +44,7 @@ public final class Checked {
 
     /** A name may come from data, so its line breaks must not reach a log. */
     private static String quoted(String name) {
-        String start = name.length() > MOST_QUOTED ? name.substring(0, MOST_QUOTED) + "..." : name;
+        String start = name.length() > MAX_QUOTED ? name.substring(0, MAX_QUOTED) + "..." : name;
         return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(start)) + '"';
     }
 

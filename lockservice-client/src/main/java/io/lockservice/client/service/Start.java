@@ -43,13 +43,15 @@ final class Start<T> {
                 .map(Start::lastingOutage)
                 .filter(Objects::nonNull)
                 .findFirst()
-                .ifPresent(outage -> goOnInBackground(result, outage));
+                .ifPresent(outage -> continueInBackground(result, outage));
         return new Pending<>(call.future(), cancel);
     }
 
     /** A call can time out before any attempt has failed, and the client then knows of no outage. */
     private @Nullable Throwable lastingOutage() {
-        return unanswered != null && answersBefore == retries.connection().answers() ? unanswered : retries.connection().outage();
+        return unanswered != null && answersBefore == retries.connection().answers()
+                ? unanswered
+                : retries.connection().outage();
     }
 
     void succeeded(T result) {
@@ -64,7 +66,7 @@ final class Start<T> {
         }
         boolean isTemporary = retries.isTemporary(failure);
         if (isTemporary && calls.mayStartInBackground) {
-            goOnInBackground(result, failure);
+            continueInBackground(result, failure);
         }
         if (!call.future().isComplete()) {
             end(failure);
@@ -102,7 +104,7 @@ final class Start<T> {
         return new Pending<>(waiter.future(), () -> waiters.remove(waiter));
     }
 
-    private void goOnInBackground(T result, Throwable why) {
+    private void continueInBackground(T result, Throwable why) {
         if (call.tryComplete(result)) {
             calls.startsInBackground.add(this);
             unanswered = Finality.of(why) == Finality.UNANSWERED ? why : null;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BoundedWaits {
     private static final long MAX_SECONDS = 30;
-    private static final long LOOK_EVERY_MS = 2;
+    private static final long POLL_INTERVAL_MS = 2;
 
     private BoundedWaits() {}
 
@@ -62,7 +62,7 @@ final class BoundedWaits {
                 throw late(what);
             }
             try {
-                TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MS);
+                TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
             } catch (InterruptedException e) {
                 throw interrupted(what, e);
             }

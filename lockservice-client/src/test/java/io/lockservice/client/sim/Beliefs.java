@@ -94,7 +94,7 @@ final class Beliefs {
         return excused.stream().anyMatch(each -> each.startsWith(name + " ") || each.startsWith(name + "/"));
     }
 
-    /** Holds at every fault: the cell has what a program believes, and no two believe in what only one may have. */
+    /** Holds at every moment: the cell has what a program believes, and no two believe in what only one may have. */
     void expectTrue() {
         Map<String, List<Belief>> pools = new HashMap<>();
         for (Belief belief : all) {

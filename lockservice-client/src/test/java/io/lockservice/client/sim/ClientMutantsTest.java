@@ -36,15 +36,18 @@ class ClientMutantsTest {
                 "finality == Finality.ENDED",
                 "finality == Finality.ENDED || finality == Finality.UNAUTHENTICATED");
 
-        assertThat(firstFault(mutant)).containsPattern("does not know of: \\[the lock of|was never given back");
+        assertThat(firstViolation(mutant)).containsPattern("does not know of: \\[the lock of|was never given back");
     }
 
     @Test
     void aRefusalThatEndsAWaitIsFound() throws Exception {
         MutantLoader mutant = new MutantLoader(
-                directory, "internal/Retries", "finality == Finality.UNAUTHENTICATED && connection.wasAccepted()", "false");
+                directory,
+                "internal/Retries",
+                "finality == Finality.UNAUTHENTICATED && connection.wasAccepted()",
+                "false");
 
-        assertThat(firstFault(mutant)).containsPattern("has no limit, but ends with .* unauthenticated");
+        assertThat(firstViolation(mutant)).containsPattern("has no limit, but ends with .* unauthenticated");
     }
 
     @Test
@@ -52,14 +55,14 @@ class ClientMutantsTest {
         MutantLoader mutant =
                 new MutantLoader(directory, "watch/PendingTreeState", "return !lacking.isEmpty();", "return false;");
 
-        assertThat(firstFault(mutant, "searchWatches")).containsPattern("a copy has");
+        assertThat(firstViolation(mutant, "searchWatches")).containsPattern("a copy has");
     }
 
     @Test
     void aWatchThatGoesOnAfterABatchThatItHasDroppedIsFound() throws Exception {
         MutantLoader mutant = new MutantLoader(directory, "watch/Feed", "isLast || isBusy", "isLast");
 
-        assertThat(firstFault(mutant, "searchWatches")).containsPattern("a (watch gets|watch lacks|copy has)");
+        assertThat(firstViolation(mutant, "searchWatches")).containsPattern("a (watch gets|watch lacks|copy has)");
     }
 
     @Tag("mutants")
@@ -96,11 +99,11 @@ class ClientMutantsTest {
         assertThrows(AssertionError.class, () -> ReflectionSupport.invokeMethod(method, test), name);
     }
 
-    private static String firstFault(MutantLoader mutant) throws ReflectiveOperationException {
-        return firstFault(mutant, "search");
+    private static String firstViolation(MutantLoader mutant) throws ReflectiveOperationException {
+        return firstViolation(mutant, "search");
     }
 
-    private static String firstFault(MutantLoader mutant, String method) throws ReflectiveOperationException {
+    private static String firstViolation(MutantLoader mutant, String method) throws ReflectiveOperationException {
         Method search = mutant.loadClass(ClientMutantsTest.class.getName()).getDeclaredMethod(method);
         search.setAccessible(true);
         return (String) search.invoke(null);
@@ -120,19 +123,19 @@ class ClientMutantsTest {
     static String searchService(String name) {
         ServiceMutant rule = ServiceMutant.valueOf(name);
         Fault fault = new Fault(rule.fault);
-        return faults(rule.recipe, List.of(fault, fault, fault), MAX_SEEDS_OF_A_CHECKER)
+        return violations(rule.recipe, List.of(fault, fault, fault), MAX_SEEDS_OF_A_CHECKER)
                 .filter(Pattern.compile(rule.complaint).asPredicate())
                 .findFirst()
-                .orElse("no such fault");
+                .orElse("no such violation");
     }
 
     private static String search(Recipe recipe, List<Fault> faults) {
-        return faults(recipe, faults, MAX_SEEDS).findFirst().orElse("no fault");
+        return violations(recipe, faults, MAX_SEEDS).findFirst().orElse("no violation");
     }
 
-    private static Stream<String> faults(Recipe recipe, List<Fault> faults, int seeds) {
+    private static Stream<String> violations(Recipe recipe, List<Fault> faults, int seeds) {
         return LongStream.range(0, seeds)
-                .mapToObj(seed -> Run.of(new Plan(seed, recipe, faults)).firstFault())
+                .mapToObj(seed -> Run.of(new Plan(seed, recipe, faults)).firstViolation())
                 .filter(Objects::nonNull)
                 .map(AssertionError::toString);
     }

@@ -46,7 +46,7 @@ class ClientSimulationTest {
     void lockServiceCopesWithManyLateAnswers(Recipe recipe) {
         Fault late = new Fault(Fault.Kind.LATE_ANSWER);
         for (int seed = 0; seed < 12; seed++) {
-            assertThat(Run.of(new Plan(seed, recipe, List.of(late, late, late))).firstFault())
+            assertThat(Run.of(new Plan(seed, recipe, List.of(late, late, late))).firstViolation())
                     .as("seed " + seed)
                     .isNull();
         }
@@ -75,13 +75,13 @@ class ClientSimulationTest {
     }
 
     private static Trace passed(long seed, Trace trace) {
-        AssertionError fault = trace.firstFault();
-        if (fault != null) {
+        AssertionError violation = trace.firstViolation();
+        if (violation != null) {
             throw new AssertionError(
-                    "seed " + seed + ": " + fault.getMessage()
+                    "seed " + seed + ": " + violation.getMessage()
                             + "\nRepeat it with:\n.ci/test 'ClientSimulationTest#oneSeedWithAllThatHappens' -Dclient.seed="
                             + seed + " > trace.txt",
-                    fault);
+                    violation);
         }
         return trace;
     }

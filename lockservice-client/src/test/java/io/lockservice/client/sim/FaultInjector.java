@@ -34,7 +34,8 @@ final class FaultInjector {
         int mostMs = random.oneOf(LENGTHS_MS);
         int lastsMs = random.between(mostMs / 3, mostMs);
         List<String> victims = random.percent(50) ? World.PROGRAMS : List.of(random.oneOf(World.PROGRAMS));
-        ActiveFaults.Episode episode = new ActiveFaults.Episode(fault, victims, random.oneOf(List.of(30, 70, 100, 100)));
+        ActiveFaults.Episode episode =
+                new ActiveFaults.Episode(fault, victims, random.oneOf(List.of(30, 70, 100, 100)));
         lengthMs = Math.max(lengthMs, beginMs + lastsMs);
         world.after(beginMs, () -> {
             world.trace.tell("injector", episode + " for " + lastsMs + " ms");

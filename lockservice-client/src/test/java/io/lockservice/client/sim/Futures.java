@@ -24,7 +24,7 @@ final class Futures {
             open.remove(key);
             trace.tell(who, what + (result.succeeded() ? " succeeds" : " fails: " + result.cause()));
             if (result.failed() && !isDocumented(result.cause())) {
-                trace.fault(who + ": " + what + " fails with " + result.cause(), result.cause());
+                trace.violation(who + ": " + what + " fails with " + result.cause(), result.cause());
             }
         });
     }

@@ -19,7 +19,7 @@ final class LeaderWatchRounds implements Rounds {
     private final World world;
     private final List<Watcher> watchers = new ArrayList<>();
 
-    /** No term begins later. The last one then meets the injector, and no further event corrects a watch that has missed it. */
+    /** No term begins later. The last one then meets the faults, and no further event corrects a watch that has missed it. */
     private final long lastTermMs;
 
     LeaderWatchRounds(World world) {

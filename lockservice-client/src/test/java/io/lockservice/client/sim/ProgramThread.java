@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProgramThread {
     private static final ThreadLocal<ProgramThread> CURRENT = new ThreadLocal<>();
-    private static final long LOOK_AGAIN_NANOS = 20_000;
+    private static final long POLL_INTERVAL_NANOS = 20_000;
 
     private final VirtualTime.Machine machine;
     private final Runnable afterEachTurn;
@@ -173,7 +173,7 @@ final class ProgramThread {
         LockSupport.unpark(thread);
         // The client asks whether the thread of a holder is alive, so the turn lasts until it has died.
         while (hasTurn && thread.isAlive() && blocker == null) {
-            LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+            LockSupport.parkNanos(POLL_INTERVAL_NANOS);
             Object parkedWith = thread.isInterrupted() ? null : LockSupport.getBlocker(thread);
             blocker = blocks(parkedWith) ? parkedWith : null;
         }

@@ -11,7 +11,7 @@ final class Run {
     /** Longer than the longest lease, the grace period and the longest pause between attempts together. */
     private static final int SETTLING_MS = 120_000;
 
-    private static final int LOOK_MS = 2_000;
+    private static final int POLL_INTERVAL_MS = 2_000;
     private static final int STEP_MS = 100;
 
     private final Plan plan;
@@ -25,7 +25,7 @@ final class Run {
         this.programs = new Programs(world, recipes);
     }
 
-    /** Runs {@code seed} until its end or its first fault. */
+    /** Runs {@code seed} until its end or its first violation. */
     static Trace of(long seed) {
         return of(Plan.of(seed));
     }
@@ -39,7 +39,7 @@ final class Run {
         try {
             run.play();
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            trace.fault("a task has thrown " + e, e);
+            trace.violation("a task has thrown " + e, e);
         } finally {
             log.removeHandler(trace);
             log.setUseParentHandlers(true);
@@ -85,8 +85,8 @@ final class Run {
     private void eventually(Runnable expectations) {
         int waitedMs = 0;
         do {
-            pass(LOOK_MS);
-            waitedMs += LOOK_MS;
+            pass(POLL_INTERVAL_MS);
+            waitedMs += POLL_INTERVAL_MS;
         } while (waitedMs < SETTLING_MS && !world.trace.meets(expectations));
         expectations.run();
     }
@@ -110,9 +110,9 @@ final class Run {
     /** The programs check their beliefs after each task. This checks them for programs that are paused, too. */
     private void pass(long ms) {
         for (long passedMs = 0; passedMs < ms; passedMs += STEP_MS) {
-            AssertionError fault = world.trace.firstFault();
-            if (fault != null) {
-                throw fault;
+            AssertionError violation = world.trace.firstViolation();
+            if (violation != null) {
+                throw violation;
             }
             world.time.advanceMs(STEP_MS);
             world.beliefs.expectTrue();

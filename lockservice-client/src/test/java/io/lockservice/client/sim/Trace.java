@@ -20,7 +20,7 @@ final class Trace extends Handler {
     private final Set<String> marks = new TreeSet<>();
     private final Set<String> allowedErrors = new TreeSet<>();
     private final long threadId = Thread.currentThread().getId();
-    private @Nullable AssertionError fault;
+    private @Nullable AssertionError violation;
     private boolean isTrial;
     private boolean isMet;
 
@@ -31,7 +31,7 @@ final class Trace extends Handler {
     void tell(String who, String what) {
         lines.add(time.elapsedMs() + " " + who + " " + what);
         if (lines.size() == MAX_LINES) {
-            fault("something repeats itself without a pause", null);
+            violation("something repeats itself without a pause", null);
         }
     }
 
@@ -46,21 +46,21 @@ final class Trace extends Handler {
     }
 
     /** Does not throw, because the client catches what a listener throws. */
-    void fault(String what, @Nullable Throwable cause) {
-        if (fault == null) {
+    void violation(String what, @Nullable Throwable cause) {
+        if (violation == null) {
             tell("FAULT", what);
-            fault = new AssertionError("after " + time.elapsedMs() + " ms " + what, cause);
+            violation = new AssertionError("after " + time.elapsedMs() + " ms " + what, cause);
         }
     }
 
     void expect(boolean isRight, Supplier<String> otherwise) {
         isMet &= isRight;
         if (!isRight && !isTrial) {
-            fault(otherwise.get(), null);
+            violation(otherwise.get(), null);
         }
     }
 
-    /** Whether {@code expectations} are met. If they are not, that is no fault yet. */
+    /** Whether {@code expectations} are met. If they are not, that is no violation yet. */
     boolean meets(Runnable expectations) {
         isTrial = true;
         isMet = true;
@@ -70,8 +70,8 @@ final class Trace extends Handler {
     }
 
     @Nullable
-    AssertionError firstFault() {
-        return fault;
+    AssertionError firstViolation() {
+        return violation;
     }
 
     List<String> lines() {
@@ -91,7 +91,7 @@ final class Trace extends Handler {
         ProgramThread.awaitTurn();
         tell("log", entry.getMessage());
         if (entry.getLevel().equals(Level.SEVERE) && allowedErrors.stream().noneMatch(entry.getMessage()::contains)) {
-            fault("an error was logged: " + entry.getMessage(), entry.getThrown());
+            violation("an error was logged: " + entry.getMessage(), entry.getThrown());
         }
     }
 

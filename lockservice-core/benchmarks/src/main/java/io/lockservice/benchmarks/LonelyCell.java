@@ -20,7 +20,7 @@ final class LonelyCell {
 
     private static final long TIMEOUT_MS = 5_000;
     private static final long STEP_NANOS = 1_000;
-    private static final long MOST_STEPS = 10_000_000;
+    private static final long MAX_STEPS = 10_000_000;
 
     private final Replica replica;
     private List<Input> inbox = new ArrayList<>();
@@ -42,7 +42,7 @@ final class LonelyCell {
     Reply call(ClientCall call) {
         reply = null;
         inbox.add(new Input.Called(++lastCall, call, TIMEOUT_MS, Input.Called.LINEARIZABLE));
-        for (long steps = 0; steps < MOST_STEPS; steps++) {
+        for (long steps = 0; steps < MAX_STEPS; steps++) {
             nanos += STEP_NANOS;
             step();
             if (reply != null) {

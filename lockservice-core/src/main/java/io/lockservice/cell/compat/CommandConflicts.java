@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandConflicts {
     /** How many subdirectories are examined to find that a directory stays as it is. */
-    private static final int MOST_EXAMINED = 100;
+    private static final int MAX_EXAMINED = 100;
 
     private final State state;
 
@@ -134,7 +134,7 @@ public final class CommandConflicts {
             Name name = names.isEmpty() ? null : names.first();
             for (int examined = 0; name != null; examined++) {
                 Name lasting = lastingDirectory(directory, name);
-                if (lasting == null || examined == MOST_EXAMINED) {
+                if (lasting == null || examined == MAX_EXAMINED) {
                     return true;
                 }
                 name = names.higher(NameRange.below(lasting).within(all).last());

@@ -42,7 +42,7 @@ public final class EventLog implements Table {
      * A block also ends once its {@linkplain #longChars long texts} have this many characters. The open block and the newest full one are
      * never dropped, and a thousand such texts would fill a small heap for good.
      */
-    private static final int MOST_LONG_CHARS = 256 << 10;
+    private static final int MAX_LONG_CHARS = 256 << 10;
 
     private final HeapLimit limit;
     private final ArrayDeque<EventBlock> full = new ArrayDeque<>();
@@ -128,7 +128,7 @@ public final class EventLog implements Table {
             openSum += hash(event);
             openBytes += ObjectSizes.of(event);
             openLongChars += longChars(event);
-            if (count % BLOCK == 0 || openLongChars >= MOST_LONG_CHARS) {
+            if (count % BLOCK == 0 || openLongChars >= MAX_LONG_CHARS) {
                 addFull(EventBlock.of(open, openSum, scratch));
                 openLongChars = 0;
                 openSum = 0;
@@ -297,7 +297,7 @@ public final class EventLog implements Table {
     public void restoreBlock(byte[] encoded) {
         EventBlock block = EventBlock.read(encoded, this::index);
         long room = BLOCK - count % BLOCK;
-        if (!open.isEmpty() || block.count() > room || (block.count() < room && block.weight() < MOST_LONG_CHARS)) {
+        if (!open.isEmpty() || block.count() > room || (block.count() < room && block.weight() < MAX_LONG_CHARS)) {
             throw new WireException("a block of " + block.count() + " events does not fit after event " + count);
         }
         count += block.count();

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallConflicts {
     /** How many of a session's nodes are examined for one call. The leader checks many waiting calls in a step. */
-    private static final int MOST_OF_A_SESSION = 1_000;
+    private static final int MAX_OF_A_SESSION = 1_000;
 
     private final State state;
     private final AclFiles aclFiles;
@@ -78,7 +78,7 @@ public final class CallConflicts {
         return state.sessions().ended().size() > 0
                 && state.sessions().isAlive(session)
                 && state.handles().namesOf(session).stream()
-                        .limit(MOST_OF_A_SESSION)
+                        .limit(MAX_OF_A_SESSION)
                         .anyMatch(name -> keepsLockOfOthers(name, session));
     }
 
@@ -177,7 +177,7 @@ public final class CallConflicts {
         SessionResources resources = state.sessions().of(session);
         int size = state.handles().countOf(session)
                 + resources.all().stream().mapToInt(Set::size).sum();
-        return size > MOST_OF_A_SESSION
+        return size > MAX_OF_A_SESSION
                 || resources.waiting().stream().anyMatch(changing::isLockOf)
                 || resources.all().stream().flatMap(names -> names.stream()).anyMatch(changing::mayGo)
                 || state.trees().all().stream()

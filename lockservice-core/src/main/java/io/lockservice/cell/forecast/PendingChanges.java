@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingChanges {
     /** How many names are examined to find that a directory stays as it is. */
-    private static final int MOST_EXAMINED = 100;
+    private static final int MAX_EXAMINED = 100;
 
     private final State state;
 
@@ -78,7 +78,7 @@ final class PendingChanges {
     private boolean isHeldForGood(Node node) {
         return node.isKeptByLock()
                 && node.lock().holders().stream()
-                        .limit(MOST_EXAMINED)
+                        .limit(MAX_EXAMINED)
                         .anyMatch(hold -> state.sessions().isAlive(hold.session()));
     }
 
@@ -156,7 +156,7 @@ final class PendingChanges {
     private static boolean anyOf(NavigableSet<Name> names, Predicate<Name> test) {
         int examined = 0;
         for (Name name : names) {
-            if (test.test(name) || ++examined == MOST_EXAMINED) {
+            if (test.test(name) || ++examined == MAX_EXAMINED) {
                 return true;
             }
         }
@@ -173,7 +173,7 @@ final class PendingChanges {
             Name name = names.isEmpty() ? null : names.first();
             for (int examined = 0; name != null; examined++) {
                 Name permanent = permanentBetween(directory, name, levels);
-                if (examined == MOST_EXAMINED || (permanent == null && matters.test(name))) {
+                if (examined == MAX_EXAMINED || (permanent == null && matters.test(name))) {
                     return true;
                 }
                 name = names.higher(

@@ -15,7 +15,7 @@ import java.util.Map;
 
 /** Finds the most bytes that the results of one branch of a transaction can take from the state: contents, and the attributes in stats. */
 public final class ReadBytes {
-    private static final long MOST_BYTES_PER_CHAR = 3;
+    private static final long MAX_BYTES_PER_CHAR = 3;
 
     /** What earlier writes may put into a node: the length of the longest content, and the bytes of all attributes together. */
     public record Written(int content, long attributes) {
@@ -92,7 +92,7 @@ public final class ReadBytes {
                 + writtenTo(name).attributes()
                 + sequentialTo(name).attributes();
         int mostChars = name.isIn(Name.ZNODES) ? Ledger.MAX_ZNODE_ATTRIBUTE_CHARS : Ledger.MAX_ATTRIBUTE_CHARS;
-        return Math.min(bytes, MOST_BYTES_PER_CHAR * mostChars);
+        return Math.min(bytes, MAX_BYTES_PER_CHAR * mostChars);
     }
 
     private Written writtenTo(Name name) {

@@ -20,10 +20,10 @@ public final class StatusChanges {
     public static final int NONE = -1;
 
     /** Enough for a reason of 256 characters that each need two escapes in JSON, and for the other fields. */
-    private static final int MOST_BYTES = 3_600;
+    private static final int MAX_BYTES = 3_600;
 
     /** A registration with the headers of its check. */
-    private static final int MOST_OPERATIONS = 2;
+    private static final int MAX_OPERATIONS = 2;
 
     /** The server writes these fields last. A quotation mark within a text of JSON has an escape. */
     private static final Pattern STATUS = Pattern.compile(
@@ -35,7 +35,7 @@ public final class StatusChanges {
     static int bytesOf(Footprint footprint, Namespace nodes) {
         int most = NONE;
         for (Operation each : footprint.operations()) {
-            int bytes = footprint.operations().size() <= MOST_OPERATIONS ? bytesOf(each, nodes) : NONE;
+            int bytes = footprint.operations().size() <= MAX_OPERATIONS ? bytesOf(each, nodes) : NONE;
             if (bytes == NONE) {
                 return NONE;
             }
@@ -59,7 +59,7 @@ public final class StatusChanges {
             Name instance = mark.instanceOf(name);
             boolean isKnown = node != null || (InstanceMark.of(instance) == null && nodes.find(instance) != null);
             // An operator's drain also has the reason of the one that it replaces.
-            return isKnown && content.length() <= 2 * MOST_BYTES ? content.length() : NONE;
+            return isKnown && content.length() <= 2 * MAX_BYTES ? content.length() : NONE;
         } else if (node == null) {
             return NONE;
         }
@@ -71,7 +71,7 @@ public final class StatusChanges {
         String json = new String(registration.bytes(), StandardCharsets.ISO_8859_1);
         int start = json.lastIndexOf(",\"status\":\"");
         boolean hasStatus = start >= 0
-                && json.length() - start <= MOST_BYTES
+                && json.length() - start <= MAX_BYTES
                 && STATUS.matcher(json).region(start, json.length()).matches();
         return hasStatus ? json.substring(0, start) + "}" : json;
     }

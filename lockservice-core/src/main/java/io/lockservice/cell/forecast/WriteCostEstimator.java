@@ -41,7 +41,7 @@ public final class WriteCostEstimator {
     /** The longest name of a client. */
     private static final int CLIENT_BYTES = 300;
 
-    private static final int MOST_WEIGHED = 5_000;
+    private static final int MAX_WEIGHED = 5_000;
 
     private final State state;
     private final DedupTable dedup;
@@ -171,12 +171,12 @@ public final class WriteCostEstimator {
 
     /** The last nodes of a large range stand for all that it may have. */
     private long spread(NameRange range, Acl acl) {
-        List<Name> names = state.namespace().lastIn(range, null, MOST_WEIGHED);
+        List<Name> names = state.namespace().lastIn(range, null, MAX_WEIGHED);
         long bytes = names.stream()
                 .mapToLong(
                         name -> Math.max(0, acl.heapBytes() - state.aclOf(name).heapBytes()))
                 .sum();
-        if (names.size() < MOST_WEIGHED) {
+        if (names.size() < MAX_WEIGHED) {
             return acl.heapBytes() + bytes;
         }
         Name home = NameRange.homeOf(range.top());
@@ -184,7 +184,7 @@ public final class WriteCostEstimator {
         int most = state.namespace().isRoot(home) || (home.depth() == 1 && home.isIn(Name.SERVICES))
                 ? state.namespace().size()
                 : state.namespace().totals().nodesAround(home);
-        return bytes * most / MOST_WEIGHED;
+        return bytes * most / MAX_WEIGHED;
     }
 
     /** The node and its event, and the same for each missing directory above it. No request makes a parent with a long name. */

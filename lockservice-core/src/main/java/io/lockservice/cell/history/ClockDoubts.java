@@ -16,7 +16,7 @@ public final class ClockDoubts implements Table {
     /** Beyond this number, the two oldest periods become one. */
     private static final int MOST = 32;
 
-    private static final int MOST_EXAMINED = 10_000;
+    private static final int MAX_EXAMINED = 10_000;
     private static final long OPEN = Long.MAX_VALUE;
 
     private final PastVersions versions;
@@ -82,7 +82,7 @@ public final class ClockDoubts implements Table {
         for (PastVersion past : versions.byAge().descendingMap().values()) {
             if (past.replacedAt() <= clockMs) {
                 return new Doubt(past.replacedAt(), latestMs, OPEN, OPEN);
-            } else if (++examined == MOST_EXAMINED) {
+            } else if (++examined == MAX_EXAMINED) {
                 break;
             }
         }

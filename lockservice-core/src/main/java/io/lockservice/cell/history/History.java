@@ -37,10 +37,10 @@ public final class History {
     public static final int HEAP_SHARE = 8;
 
     /** How many versions one command drops for the heap or a rule, so that it is short also when a limit has just fallen. */
-    private static final int MOST_DROPPED = 10_000;
+    private static final int MAX_DROPPED = 10_000;
 
     /** A name loses its history rather than get more {@link PastVersion#laterAcls}. */
-    private static final int MOST_LATER_ACLS = 8;
+    private static final int MAX_LATER_ACLS = 8;
 
     private final Namespace namespace;
     private final HeapLimit limit;
@@ -144,7 +144,7 @@ public final class History {
                             || readAcl.equals(last.version().acl().read()));
             if (!hasItsOwn && !last.laterAcls().contains(readAcl)) {
                 versions.replaceNewest(last.protectedBy(readAcl));
-                if (last.laterAcls().size() == MOST_LATER_ACLS) {
+                if (last.laterAcls().size() == MAX_LATER_ACLS) {
                     erase(name);
                 }
             }
@@ -193,7 +193,7 @@ public final class History {
     /** Drops versions if they exceed their share of the heap. Each command ends with this. */
     public void fitHeap() {
         for (int i = 0;
-                i < MOST_DROPPED && limit.bytes() > 0 && versions.heapBytes() > limit.bytes() / HEAP_SHARE;
+                i < MAX_DROPPED && limit.bytes() > 0 && versions.heapBytes() > limit.bytes() / HEAP_SHARE;
                 i++) {
             // So one team's flood of writes does not cost the others their history.
             drop(
@@ -296,9 +296,9 @@ public final class History {
     public boolean dropBeyondRules(Name top, long nowMs) {
         List<Name> names = namesAt(top).stream()
                 .filter(name -> beyondRule(name, nowMs) > 0)
-                .limit(MOST_DROPPED + 1)
+                .limit(MAX_DROPPED + 1)
                 .toList();
-        if (names.stream().mapToLong(name -> beyondRule(name, nowMs)).sum() > MOST_DROPPED) {
+        if (names.stream().mapToLong(name -> beyondRule(name, nowMs)).sum() > MAX_DROPPED) {
             return false;
         }
         names.forEach(name -> drop(name, beyondRule(name, nowMs)));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Descendants {
     /** How many nodes a search looks at for one page. */
-    public static final int MOST_EXAMINED = 5_000;
+    public static final int MAX_EXAMINED = 5_000;
 
     private final Namespace namespace;
     private final Request.ListDescendants request;
@@ -53,7 +53,7 @@ public final class Descendants {
         long bytes = 0;
         String reached = request.after();
         Name name = next();
-        for (int examined = 0; name != null && examined < MOST_EXAMINED && found.size() < request.limit(); examined++) {
+        for (int examined = 0; name != null && examined < MAX_EXAMINED && found.size() < request.limit(); examined++) {
             String below = name.path().substring(request.name().path().length() + 1);
             if (wanted.isEmpty() || folded(below).contains(wanted)) {
                 Reply.Descendant entry = entry(namespace.at(name));

@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class HistoryReads {
     /** How many versions one page looks at. */
-    private static final int MOST_EXAMINED = 5_000;
+    private static final int MAX_EXAMINED = 5_000;
 
     /** How many revisions the refusal of a time offers. */
-    private static final int MOST_OFFERED = 10;
+    private static final int MAX_OFFERED = 10;
 
     private final State state;
     private final History history;
@@ -73,9 +73,9 @@ final class HistoryReads {
         }
         List<FileVersion> found = new ArrayList<>();
         EventPosition reached = Objects.requireNonNullElse(request.after(), EventPosition.after(Long.MAX_VALUE));
-        Iterator<PastVersion> older = new VersionOrder(history).newestFirst(top, reached, MOST_EXAMINED + 1);
+        Iterator<PastVersion> older = new VersionOrder(history).newestFirst(top, reached, MAX_EXAMINED + 1);
         for (int examined = 0;
-                older.hasNext() && examined < MOST_EXAMINED && found.size() < request.limit();
+                older.hasNext() && examined < MAX_EXAMINED && found.size() < request.limit();
                 examined++) {
             PastVersion past = older.next();
             reached = past.position();
@@ -229,7 +229,7 @@ final class HistoryReads {
         if (revisions.isEmpty()) {
             return "";
         }
-        int left = Math.max(0, revisions.size() - MOST_OFFERED);
+        int left = Math.max(0, revisions.size() - MAX_OFFERED);
         return ": " + (revisions.get(0) - 1) + " is before those changes, and " + (left > 0 ? "the last ones" : "they")
                 + " have " + revisions.stream().skip(left).map(String::valueOf).collect(Collectors.joining(", "));
     }

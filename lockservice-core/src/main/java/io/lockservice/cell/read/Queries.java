@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /** Answers reads from the state. */
 public final class Queries {
     /** How many locks that the caller may not read, or has not asked for, one page passes over. */
-    public static final int MOST_HIDDEN_LOCKS = 5_000;
+    public static final int MAX_HIDDEN_LOCKS = 5_000;
 
     /** Maximum number of events examined by one read, whether they match or not. This takes a fraction of a millisecond. */
     private static final int EVENTS_LOOKED_AT = 5_000;
@@ -301,7 +301,7 @@ public final class Queries {
     private Reply locks(Request.ListLocks request, Predicate<Name> maySee, Elapsed elapsed) {
         // Replicas without chunks would show their clients the name at which a page was cut.
         int mostHidden =
-                state.pendingWork().chunkSize() == 0 && !request.contended() ? Integer.MAX_VALUE : MOST_HIDDEN_LOCKS;
+                state.pendingWork().chunkSize() == 0 && !request.contended() ? Integer.MAX_VALUE : MAX_HIDDEN_LOCKS;
         Iterator<Name> all =
                 state.namespace().locksInUse(request.prefix(), request.after()).iterator();
         List<Name> visible = new ArrayList<>();

@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
 /** Finds the writes that give a file or a tree the contents of a past moment. It looks only at the names that have versions. */
 final class RollbackPlanner {
     /** How many names with a history one plan looks at, so that its step is short. */
-    private static final int MOST_NAMES = 50_000;
+    private static final int MAX_NAMES = 50_000;
 
-    private static final int MOST_LISTED = 1_000;
-    private static final int MOST_IN_A_TRANSACTION = 500;
+    private static final int MAX_LISTED = 1_000;
+    private static final int MAX_IN_A_TRANSACTION = 500;
 
     private final State state;
     private final History history;
@@ -73,7 +73,7 @@ final class RollbackPlanner {
         Name top = request.name();
         List<Name> names = new ArrayList<>();
         for (Name name : history.versions().namesBelow(top).descendingSet()) {
-            if (names.size() == MOST_NAMES) {
+            if (names.size() == MAX_NAMES) {
                 return new Reply.Failed(tooLarge());
             }
             names.add(name);
@@ -132,8 +132,8 @@ final class RollbackPlanner {
             return null;
         }
         List<Horizon> within =
-                history.horizons().within(top).limit(MOST_NAMES + 1).toList();
-        if (within.size() > MOST_NAMES) {
+                history.horizons().within(top).limit(MAX_NAMES + 1).toList();
+        if (within.size() > MAX_NAMES) {
             return tooLarge();
         }
         for (Horizon each : within) {
@@ -157,7 +157,7 @@ final class RollbackPlanner {
     private Problem tooLarge() {
         return new Problem(
                 ProblemCode.CANNOT_ROLL_BACK,
-                "more than " + MOST_NAMES + " names below '" + request.name()
+                "more than " + MAX_NAMES + " names below '" + request.name()
                         + "' have a history; roll back the directories in it one by one");
     }
 
@@ -359,7 +359,7 @@ final class RollbackPlanner {
             next += ofName.size();
             long size = ofName.stream().mapToLong(ReplySize::of).sum();
             if (transactions == 0
-                    || steps + ofName.size() > MOST_IN_A_TRANSACTION
+                    || steps + ofName.size() > MAX_IN_A_TRANSACTION
                     || bytes + size > ReplySize.PAGE_BYTES) {
                 transactions++;
                 steps = 0;
@@ -368,11 +368,11 @@ final class RollbackPlanner {
             steps += ofName.size();
             bytes += size;
             inFirst = transactions == 1 ? steps : inFirst;
-            for (int i = 0; i < ofName.size() && listed.size() < MOST_LISTED; i++) {
+            for (int i = 0; i < ofName.size() && listed.size() < MAX_LISTED; i++) {
                 listed.add(transactions == 1 ? ofName.get(i) : ofName.get(i).withoutContent());
             }
         }
-        kept.stream().limit(MOST_LISTED - listed.size()).forEach(listed::add);
+        kept.stream().limit(MAX_LISTED - listed.size()).forEach(listed::add);
         return new Reply.RollbackPlan(List.copyOf(listed), inFirst, all.size(), transactions);
     }
 }

@@ -29,7 +29,7 @@ final class SessionContents {
     private static final char HANDLES = '3';
 
     /** A name counts twice with its sequencer, and a character has up to three bytes. */
-    private static final int MOST_BYTES_PER_CHAR = 6;
+    private static final int MAX_BYTES_PER_CHAR = 6;
 
     private final State state;
     private final Reply.SessionSummary session;
@@ -117,7 +117,7 @@ final class SessionContents {
             } else if (maySee.test(name.apply(each))) {
                 taken.add(each);
                 room--;
-                bytes += (long) MOST_BYTES_PER_CHAR * name.apply(each).path().length();
+                bytes += (long) MAX_BYTES_PER_CHAR * name.apply(each).path().length();
                 last = list + key.apply(each);
             }
         }

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class UnnotedChunks {
     /** Smaller chunks look like ordinary writes. */
-    private static final int LEAST_SIZE = 100;
+    private static final int MIN_SIZE = 100;
 
-    private static final int MOST_REVISIONS_BETWEEN = 100;
+    private static final int MAX_REVISIONS_BETWEEN = 100;
     private static final long LONGEST_MS = 30_000;
 
     private final History history;
@@ -31,11 +31,11 @@ final class UnnotedChunks {
     /** If {@code first} begins a later chunk of such a deletion, the version that begins the chunk before; else null. */
     @Nullable
     PastVersion before(PastVersion first) {
-        if (size < LEAST_SIZE || first.position().index() != 1 || !isDeletedLike(first, first)) {
+        if (size < MIN_SIZE || first.position().index() != 1 || !isDeletedLike(first, first)) {
             return null;
         }
         Map.Entry<EventPosition, PastVersion> last = history.versions().byAge().lowerEntry(first.position());
-        for (int i = 0; last != null && i < MOST_REVISIONS_BETWEEN; i++) {
+        for (int i = 0; last != null && i < MAX_REVISIONS_BETWEEN; i++) {
             long revision = last.getKey().revision();
             if (last.getKey().index() == size && continues(last.getValue(), first)) {
                 return history.versions().replacedIn(revision).firstEntry().getValue();

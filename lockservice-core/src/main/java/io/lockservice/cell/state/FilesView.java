@@ -22,7 +22,7 @@ public final class FilesView {
      * A call outside the view can write a file below the nodes of two nested locks, which must then show. The search for such a file has
      * this limit, because a directory can have any number of locks.
      */
-    private static final int MOST_SEARCHED = 32;
+    private static final int MAX_SEARCHED = 32;
 
     private final State state;
 
@@ -68,7 +68,7 @@ public final class FilesView {
         return node != null
                 && node.isForLocks()
                 && (node.childCount() == 0
-                        || all.lastIn(NameRange.below(name), null, MOST_SEARCHED).stream()
+                        || all.lastIn(NameRange.below(name), null, MAX_SEARCHED).stream()
                                 .allMatch(below -> all.at(below).isForLocks()));
     }
 

@@ -28,7 +28,7 @@ public final class Namespace implements Table {
     /** The character after '/'. A node's name followed by it sorts directly after everything below the node. */
     private static final String BEYOND = "0";
 
-    private static final int MOST_UNSUMMED = 1_000;
+    private static final int MAX_UNSUMMED = 1_000;
 
     private final Name root;
     /** Only looked up, and iterated where the order does not matter. */
@@ -231,7 +231,7 @@ public final class Namespace implements Table {
 
     private void changed(Name name, @Nullable Node before) {
         unsummed.computeIfAbsent(name, first -> before == null ? 0 : before.hash());
-        if (unsummed.size() == MOST_UNSUMMED) {
+        if (unsummed.size() == MAX_UNSUMMED) {
             sum();
         }
         if (copy != null) {

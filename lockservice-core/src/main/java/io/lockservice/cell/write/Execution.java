@@ -116,7 +116,7 @@ public final class Execution {
         } else if (command instanceof Command.LimitHeap limit) {
             state.heapLimit().set(limit.bytes());
         } else if (command instanceof Command.Continue next) {
-            goOn(next, change);
+            applyNextChunk(next, change);
         } else if (command instanceof Command.ForgetVersions forget) {
             forget.positions().forEach(state.history()::forget);
         } else if (command instanceof Command.ForgetKey forget) {
@@ -142,7 +142,7 @@ public final class Execution {
     }
 
     /** While events are left to deliver, a chunk does only that. Otherwise they would pile up. */
-    private void goOn(Command.Continue next, Change change) {
+    private void applyNextChunk(Command.Continue next, Change change) {
         state.trees().chunkSize(next.chunkSize());
         if (!state.pendingWork().isDelivering()) {
             change.applyBy(Feature.OWNERS.rules());

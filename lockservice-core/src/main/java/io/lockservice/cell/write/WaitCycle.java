@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 public final class WaitCycle {
     /** This limit changes no result, only which search finds it. */
-    private static final int MOST_LOOKED_BACK = 1_000;
+    private static final int MAX_LOOKED_BACK = 1_000;
 
     private final State state;
 
@@ -95,7 +95,7 @@ public final class WaitCycle {
     private boolean mayBeWaitedFor(String session, Lock lock) {
         Set<String> found = new HashSet<>(Set.of(session));
         ArrayDeque<String> open = new ArrayDeque<>(found);
-        int left = MOST_LOOKED_BACK;
+        int left = MAX_LOOKED_BACK;
         while (!open.isEmpty()) {
             String blocker = open.remove();
             for (Name name : contendedOf(blocker)) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CacheEntries {
     /** Maximum number of parts of nodes that one session can have cache entries of. */
-    public static final int MOST_OF_A_SESSION = 10_000;
+    public static final int MAX_OF_A_SESSION = 10_000;
 
     private static final long BEING_PROPOSED = Long.MAX_VALUE;
 
@@ -72,7 +72,7 @@ public final class CacheEntries {
     }
 
     /**
-     * Whether the session can get cache entries of {@code parts} without exceeding {@link #MOST_OF_A_SESSION}, while the records of all cache entries
+     * Whether the session can get cache entries of {@code parts} without exceeding {@link #MAX_OF_A_SESSION}, while the records of all cache entries
      * take less than {@code mostBytes} of heap.
      */
     boolean hasRoom(String session, List<Part> parts, long mostBytes) {
@@ -85,7 +85,7 @@ public final class CacheEntries {
                                 + parts.stream()
                                         .filter(part -> !has.contains(part))
                                         .count()
-                        <= MOST_OF_A_SESSION;
+                        <= MAX_OF_A_SESSION;
     }
 
     /** Whether any session has a cache entry of the part. */

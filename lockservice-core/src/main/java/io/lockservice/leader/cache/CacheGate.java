@@ -48,10 +48,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CacheGate implements Duty {
     /** Maximum number of waiting writes, and of their bytes in total. A small heap allows fewer bytes. */
-    private static final int MOST_WAITING = 20_000;
+    private static final int MAX_WAITING = 20_000;
 
-    private static final long MOST_WAITING_BYTES = 32L << 20;
-    private static final long LEAST_WAITING_BYTES = 1 << 20;
+    private static final long MAX_WAITING_BYTES = 32L << 20;
+    private static final long MIN_WAITING_BYTES = 1 << 20;
 
     /** One check of a command looks at no more entries than this, so that it leaves some of the step's budget to others. */
     private static final int ENTRIES_IN_A_CHECK = 2_000;
@@ -197,8 +197,8 @@ public final class CacheGate implements Duty {
         }
         long bytes = lengths.of(call);
         long mostBytes = Math.max(
-                LEAST_WAITING_BYTES, Math.min(MOST_WAITING_BYTES, MemoryBudget.bufferBytes(host.heapLimitBytes())));
-        if (waiting.size() >= MOST_WAITING || (!waiting.isEmpty() && waitingBytes + bytes > mostBytes)) {
+                MIN_WAITING_BYTES, Math.min(MAX_WAITING_BYTES, MemoryBudget.bufferBytes(host.heapLimitBytes())));
+        if (waiting.size() >= MAX_WAITING || (!waiting.isEmpty() && waitingBytes + bytes > mostBytes)) {
             return new Problem(
                     ProblemCode.OVERLOADED,
                     "too many writes wait for clients to drop cache entries; nothing was done, try again");

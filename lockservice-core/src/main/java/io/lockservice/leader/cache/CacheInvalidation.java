@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CacheInvalidation {
     /** One look at the told parts passes over at most this many whose cache entries are gone. */
-    private static final int MOST_PASSED = 5_000;
+    private static final int MAX_PASSED = 5_000;
 
     private final CacheEntries entries;
     private final WriteSet writeSet;
@@ -121,7 +121,7 @@ final class CacheInvalidation {
             if (entries.has(part)) {
                 // A session that is not concerned now may be so later.
                 toAwait.add(part);
-            } else if (++passed == MOST_PASSED) {
+            } else if (++passed == MAX_PASSED) {
                 return true;
             }
         }

@@ -26,7 +26,7 @@ public final class CacheReaders {
     private static final String ANYBODY = "";
 
     /** A read looks at no more nodes than this, because the leader does nothing else meanwhile. */
-    public static final int MOST_CHECKED = 2_000;
+    public static final int MAX_CHECKED = 2_000;
 
     private final StateMachine state;
 
@@ -69,7 +69,7 @@ public final class CacheReaders {
      */
     private boolean mayReadAll(Below top, String principal) {
         Stat stat = state.stat(top.directory());
-        int left = stat == null ? MOST_CHECKED : MOST_CHECKED - stat.childCount();
+        int left = stat == null ? MAX_CHECKED : MAX_CHECKED - stat.childCount();
         ArrayDeque<Below> open = new ArrayDeque<>();
         if (stat != null && stat.childCount() > 0) {
             open.add(top);
@@ -77,7 +77,7 @@ public final class CacheReaders {
         while (!open.isEmpty() && left >= 0) {
             Below next = open.remove();
             ClientCall list = new ClientCall(
-                    new Request.ListChildren(next.directory(), MOST_CHECKED, ""), ClientCall.REPLICA, null, null, null);
+                    new Request.ListChildren(next.directory(), MAX_CHECKED, ""), ClientCall.REPLICA, null, null, null);
             if (!(state.query(list, Elapsed.UNKNOWN) instanceof Reply.Children page) || page.next() != null) {
                 return false;
             }

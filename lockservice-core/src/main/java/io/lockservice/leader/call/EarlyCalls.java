@@ -6,10 +6,10 @@ import java.util.function.Consumer;
 
 /** The calls that have arrived before this leader could serve, and those behind them. It drops what does not fit, and the replicas retry. */
 public final class EarlyCalls implements Duty {
-    private static final int MOST_CALLS = 20_000;
+    private static final int MAX_CALLS = 20_000;
 
     /** Keep-alives have a separate limit, so that no session expires because of other calls. */
-    private static final int MOST_KEEP_ALIVES = 200_000;
+    private static final int MAX_KEEP_ALIVES = 200_000;
 
     private final PendingCalls.Stage<PendingCall> keepAlives;
     private final PendingCalls.Stage<PendingCall> others;
@@ -25,7 +25,7 @@ public final class EarlyCalls implements Duty {
 
     public void add(PendingCall call) {
         PendingCalls.Stage<PendingCall> lane = call.isKeepAlive() ? keepAlives : others;
-        if (lane.size() < (call.isKeepAlive() ? MOST_KEEP_ALIVES : MOST_CALLS)) {
+        if (lane.size() < (call.isKeepAlive() ? MAX_KEEP_ALIVES : MAX_CALLS)) {
             lane.add(call, call);
         }
     }
@@ -37,7 +37,7 @@ public final class EarlyCalls implements Duty {
 
     /** Sessions come first (Burrows, section 2.9, step 4). */
     @Override
-    public void goOn(long nowNanos) {
+    public void continueWork(long nowNanos) {
         while (hasLeftWork() && share.take()) {
             admit.accept((keepAlives.isEmpty() ? others : keepAlives).removeFirst());
         }

@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChunkScheduler implements Duty {
     /** Further calls are dropped, and their replicas send them again. */
-    private static final int MOST_WAITING = 20_000;
+    private static final int MAX_WAITING = 20_000;
 
     /** The waiting calls are examined after this many chunks, because some wait only for a part of the work. */
     static final int LOOK_EVERY = 32;
 
     /** Each call is checked against all large sessions that have ended. So further ones end only when there are fewer than this. */
-    public static final int MOST_ENDED = 64;
+    public static final int MAX_ENDED = 64;
 
     private final StateMachine state;
     private final DutyHost host;
@@ -55,7 +55,7 @@ public final class ChunkScheduler implements Duty {
     private int unfinished;
     private boolean wasDelivering;
 
-    /** Whether {@link #goOn} has to look for the next chunk. The calls that have waited go first, since a chunk may hold them back again. */
+    /** Whether {@link #continueWork} has to look for the next chunk. The calls that have waited go first, since a chunk may hold them back again. */
     private boolean isDue;
 
     /** The waiting calls that the current look has not come to. */
@@ -80,7 +80,7 @@ public final class ChunkScheduler implements Duty {
         this.waiting = pending.stage(PendingCalls.Phase.HELD);
         this.backpressure = new Backpressure(state);
         this.watchedWrites = new SerialQueue(pending, backpressure::isBusy);
-        this.largeCloses = new SerialQueue(pending, () -> state.pendingWork().endedSessions() >= MOST_ENDED);
+        this.largeCloses = new SerialQueue(pending, () -> state.pendingWork().endedSessions() >= MAX_ENDED);
     }
 
     @Override
@@ -150,7 +150,7 @@ public final class ChunkScheduler implements Duty {
     }
 
     @Override
-    public void goOn(long nowNanos) {
+    public void continueWork(long nowNanos) {
         examine();
         if (watchedWrites.hasNext()) {
             admit.accept(watchedWrites.next());
@@ -189,7 +189,7 @@ public final class ChunkScheduler implements Duty {
 
     /** A retry of a read may have come here first, while both waited until this replica was known to lead. */
     private void keep(PendingCalls.Stage<PendingCall> stage, PendingCall call, String awaited) {
-        if (stage.size() < MOST_WAITING && !pending.contains(call.key())) {
+        if (stage.size() < MAX_WAITING && !pending.contains(call.key())) {
             call.noteIfNew(state);
             stage.add(call, call);
             host.delayed(call.requestId(), awaited);

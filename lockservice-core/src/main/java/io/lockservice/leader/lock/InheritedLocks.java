@@ -41,11 +41,11 @@ public final class InheritedLocks implements Duty {
     public void start(long nowNanos) {
         lastTicket = state.lastTicket();
         turnTo(state.contendedAfter(null));
-        goOn(nowNanos);
+        continueWork(nowNanos);
     }
 
     @Override
-    public void goOn(long nowNanos) {
+    public void continueWork(long nowNanos) {
         while (name != null && share.take()) {
             if (places.hasNext()) {
                 Lock.Waiting place = places.next();

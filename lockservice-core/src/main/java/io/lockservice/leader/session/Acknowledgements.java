@@ -18,7 +18,7 @@ public final class Acknowledgements implements Duty {
     private static final long EVERY_NANOS = 500_000_000;
 
     /** Maximum number of sessions per command. */
-    private static final int MOST_IN_A_COMMAND = 1_000;
+    private static final int MAX_IN_A_COMMAND = 1_000;
 
     private final Proposals proposals;
     private final StateMachine state;
@@ -98,7 +98,7 @@ public final class Acknowledgements implements Duty {
         }
         proposedNanos = nowNanos;
         Map<String, Long> batch = new LinkedHashMap<>();
-        news.entrySet().stream().limit(MOST_IN_A_COMMAND).forEach(each -> batch.put(each.getKey(), each.getValue()));
+        news.entrySet().stream().limit(MAX_IN_A_COMMAND).forEach(each -> batch.put(each.getKey(), each.getValue()));
         if (proposals.propose(new Command.AcknowledgeEvents(batch))) {
             batch.forEach(news::remove);
         }

@@ -25,9 +25,9 @@ public final class TimerNotes implements Duty {
     private static final int SILENT_INTERVALS = 6;
 
     /** A note leaves a lease this many intervals at least, in which the client can find the next leader. */
-    private static final int LEAST_INTERVALS = 3;
+    private static final int MIN_INTERVALS = 3;
 
-    private static final int MOST_IN_A_COMMAND = 1_000;
+    private static final int MAX_IN_A_COMMAND = 1_000;
 
     // These make the rounds rarer in a large cell. So the log gets at most 1,000 notes a second on average.
     private static final long PAUSE_NANOS_PER_SESSION = 20_000;
@@ -83,16 +83,16 @@ public final class TimerNotes implements Duty {
     }
 
     @Override
-    public void goOn(long nowNanos) {
+    public void continueWork(long nowNanos) {
         if (!hasWork()) {
             return;
         }
         Map<String, Long> closesMs = new LinkedHashMap<>();
         Map<String, Long> leasesMs = new LinkedHashMap<>();
-        leases.outdatedNotes().stream().limit(MOST_IN_A_COMMAND).forEach(session -> leasesMs.put(session, 0L));
+        leases.outdatedNotes().stream().limit(MAX_IN_A_COMMAND).forEach(session -> leasesMs.put(session, 0L));
         if (reached != null) {
             Iterator<Session> next = state.sessionsAfter(reached).iterator();
-            while (next.hasNext() && closesMs.size() + leasesMs.size() < MOST_IN_A_COMMAND && share.take()) {
+            while (next.hasNext() && closesMs.size() + leasesMs.size() < MAX_IN_A_COMMAND && share.take()) {
                 Session session = next.next();
                 reached = session.id();
                 long leftMs = noteOf(session, nowNanos);
@@ -127,7 +127,7 @@ public final class TimerNotes implements Duty {
         if (session.isClosing()) {
             return leftMs;
         }
-        leftMs = Math.max(leftMs, LEAST_INTERVALS * intervalMs);
+        leftMs = Math.max(leftMs, MIN_INTERVALS * intervalMs);
         boolean isSilent = leases.leaseMs(id) - remainingMs >= silentMs
                 && !leases.outdatedNotes().contains(id)
                 && keepAlives.of(id).isEmpty();

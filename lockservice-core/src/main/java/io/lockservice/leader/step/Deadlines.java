@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Deadlines<K> {
     /** One call moves at most this many postponed keys. All leases of a new leader have the same former time. */
-    private static final int MOST_MOVED = 20_000;
+    private static final int MAX_MOVED = 20_000;
 
     private final Map<K, Deadline<K>> byKey = new HashMap<>();
     private final TreeSet<Deadline<K>> inOrder = new TreeSet<>();
@@ -89,7 +89,7 @@ public final class Deadlines<K> {
     /** Removes and returns up to {@code limit} keys that are due at {@code nowNanos}, earliest first. */
     public List<K> takeDue(long nowNanos, int limit) {
         List<K> taken = new ArrayList<>();
-        for (int moved = 0; taken.size() < limit && moved < MOST_MOVED && nanosUntilDue(nowNanos) <= 0; ) {
+        for (int moved = 0; taken.size() < limit && moved < MAX_MOVED && nanosUntilDue(nowNanos) <= 0; ) {
             Deadline<K> first = inOrder.first();
             inOrder.remove(first);
             if (first.number == first.placedNumber) {

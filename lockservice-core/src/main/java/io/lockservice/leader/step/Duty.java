@@ -14,9 +14,9 @@ public interface Duty {
     }
 
     /** Called in each step, before the proposals get their slots. Does some of what earlier steps have left. */
-    default void goOn(long nowNanos) {}
+    default void continueWork(long nowNanos) {}
 
-    /** Whether {@link #goOn} has work, so that the next step should follow at once. */
+    /** Whether {@link #continueWork} has work, so that the next step should follow at once. */
     default boolean hasLeftWork() {
         return false;
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Pieces {
     private record Begun(long checksum, int length, WireWriter bytes) {
-        boolean goesOnWith(Message.Piece piece) {
+        boolean continuesWith(Message.Piece piece) {
             return piece.checksum() == checksum && piece.length() == length && piece.offset() == bytes.length();
         }
     }
@@ -36,7 +36,7 @@ public final class Pieces {
         if (piece.offset() == 0) {
             whole = new Begun(piece.checksum(), piece.length(), new WireWriter(piece.length()));
         }
-        if (whole == null || !whole.goesOnWith(piece)) {
+        if (whole == null || !whole.continuesWith(piece)) {
             return null;
         }
         if (whole.bytes().raw(piece.bytes()).length() < whole.length()) {

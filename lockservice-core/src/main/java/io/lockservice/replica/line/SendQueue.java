@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SendQueue {
     /** The approximate size of an envelope on a fast line, and for a peer that cannot join pieces. */
-    public static final int MOST_ENVELOPE_BYTES = 256 << 10;
+    public static final int MAX_ENVELOPE_BYTES = 256 << 10;
 
     /** The approximate size of an envelope on a slow or idle line. */
-    public static final int LEAST_ENVELOPE_BYTES = 16 << 10;
+    public static final int MIN_ENVELOPE_BYTES = 16 << 10;
 
     /** The speed of the line is judged by what has left within about this time. */
     private static final long RECENT_MS = 200;
@@ -45,7 +45,7 @@ public final class SendQueue {
     private static final long CALL_BYTES_PER_MS = 60;
 
     /** Large calls go first after they were left out of this many envelopes, because the log may fill the line for good. */
-    private static final int MOST_PASSED_OVER = 3;
+    private static final int MAX_PASSED_OVER = 3;
 
     private static final byte[] BACKLOG = encode(new Message.Backlog(true));
     private static final byte[] NO_BACKLOG = encode(new Message.Backlog(false));
@@ -83,7 +83,7 @@ public final class SendQueue {
     private long recentBytes;
     private long recentMs;
 
-    /** A queue whose envelopes hold at least {@code leastBytes}, usually {@link #LEAST_ENVELOPE_BYTES}. */
+    /** A queue whose envelopes hold at least {@code leastBytes}, usually {@link #MIN_ENVELOPE_BYTES}. */
     public SendQueue(int leastBytes) {
         this.leastBytes = leastBytes;
     }
@@ -139,8 +139,8 @@ public final class SendQueue {
         recentBytes -= recentBytes * Math.max(0, Math.min(nowMs - recentMs, RECENT_MS)) / RECENT_MS;
         recentMs = nowMs;
         return peerJoinsPieces
-                ? (int) Math.max(leastBytes, Math.min(MOST_ENVELOPE_BYTES, recentBytes / 4))
-                : MOST_ENVELOPE_BYTES;
+                ? (int) Math.max(leastBytes, Math.min(MAX_ENVELOPE_BYTES, recentBytes / 4))
+                : MAX_ENVELOPE_BYTES;
     }
 
     /** Removes and returns the messages of the next envelope: at least one if there is any. Keeps their order if all of them fit. */
@@ -150,7 +150,7 @@ public final class SendQueue {
         long takenBytes = 0;
         if (bytes > mostBytes) {
             takenBytes = take(Lane.URGENT, mostBytes, taken, takenBytes, nowMs);
-            boolean areCallsFirst = passedOver >= MOST_PASSED_OVER;
+            boolean areCallsFirst = passedOver >= MAX_PASSED_OVER;
             passedOver = areCallsFirst || bytes == bulkBytes + urgentBytes ? 0 : passedOver + 1;
             takenBytes = take(areCallsFirst ? Lane.LARGE_CALLS : Lane.BULK, mostBytes, taken, takenBytes, nowMs);
             takenBytes = take(areCallsFirst ? Lane.BULK : Lane.LARGE_CALLS, mostBytes, taken, takenBytes, nowMs);

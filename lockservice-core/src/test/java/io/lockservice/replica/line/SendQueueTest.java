@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 final class SendQueueTest {
     private static final Message URGENT = new Message.HeapFull();
 
-    private final SendQueue queue = new SendQueue(SendQueue.LEAST_ENVELOPE_BYTES);
+    private final SendQueue queue = new SendQueue(SendQueue.MIN_ENVELOPE_BYTES);
     private final Pieces pieces = new Pieces();
     private final List<Message> arrived = new ArrayList<>();
     private long nowMs;

@@ -65,7 +65,7 @@ public final class ScriptedDisk {
     }
 
     /** Syncs the waiting records with the next step, and later records at once. */
-    public void goOn() {
+    public void resume() {
         stalled = false;
         sync();
     }

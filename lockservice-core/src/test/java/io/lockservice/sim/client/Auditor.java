@@ -32,7 +32,7 @@ final class Auditor {
     void start() {
         world.times().after(1 + random.nextLong(30 * MS), () -> {
             if (!finished) {
-                look(world.locks().any(random), this::start);
+                audit(world.locks().any(random), this::start);
             }
         });
     }
@@ -89,7 +89,7 @@ final class Auditor {
         }
     }
 
-    private void look(Name lock, Runnable then) {
+    private void audit(Name lock, Runnable then) {
         ask(new Request.GetLock(lock), told -> {
             if (told.reply() instanceof Reply.LockState state) {
                 world.invariants().holders().shown(state);

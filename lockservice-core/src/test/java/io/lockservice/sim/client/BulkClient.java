@@ -71,7 +71,7 @@ final class BulkClient {
                     opened -> ask(ClientCall.of(create, session), created -> {
                         if (created.reply() instanceof Reply.Transacted) {
                             remove();
-                            look(LOOKS);
+                            listDirectory(LOOKS);
                         } else {
                             start();
                         }
@@ -89,7 +89,7 @@ final class BulkClient {
             });
         }
 
-        private void look(int left) {
+        private void listDirectory(int left) {
             if (left == 0) {
                 start();
                 return;
@@ -108,7 +108,7 @@ final class BulkClient {
                     check(found == 0 || (found == FILES && !wasRemoved), "shows " + found + " files");
                     world.marks().hit("files went together");
                 }
-                look(left - 1);
+                listDirectory(left - 1);
             });
         }
 

@@ -108,17 +108,17 @@ final class CrowdClient {
 
         private void delete() {
             step(ClientCall.of(new Request.DeleteNode(directory, true, Condition.NONE)), () -> {
-                look(name + "-late", 0, 1);
-                look(name + "-" + random.nextInt(SESSIONS), FILES, 5);
+                readEvents(name + "-late", 0, 1);
+                readEvents(name + "-" + random.nextInt(SESSIONS), FILES, 5);
                 end();
             });
         }
 
         /** Acknowledges nothing, so each answer has all events of the session. */
-        private void look(String session, int files, int tries) {
+        private void readEvents(String session, int files, int tries) {
             ask(ClientCall.of(new Request.KeepAlive(session, 0, 0)), told -> {
                 if (told.reply() instanceof Reply.KeptAlive kept && !isComplete(session, files, kept) && tries > 1) {
-                    world.times().after(100 * MS, () -> look(session, files, tries - 1));
+                    world.times().after(100 * MS, () -> readEvents(session, files, tries - 1));
                 }
             });
         }

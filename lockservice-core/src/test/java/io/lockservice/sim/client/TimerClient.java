@@ -54,10 +54,10 @@ final class TimerClient {
 
     private void renewed(String session, Told told, long remainingMs) {
         kept.promised(session, told.sentNanos(), remainingMs);
-        times.after(1 + random.nextLong(leaseMs * MS), () -> goOn(session));
+        times.after(1 + random.nextLong(leaseMs * MS), () -> renewOrClose(session));
     }
 
-    private void goOn(String session) {
+    private void renewOrClose(String session) {
         if (silent) {
             return;
         }

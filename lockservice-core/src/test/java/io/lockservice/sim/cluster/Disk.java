@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Disk {
     private static final long SLOW_READ_NANOS = 150_000_000;
-    private static final long MOST_UNNOTICED_NANOS = 500_000_000;
+    private static final long MAX_UNNOTICED_NANOS = 500_000_000;
 
     private final Scheduler scheduler;
     private final SplittableRandom random;
@@ -220,7 +220,7 @@ public final class Disk {
         if (room != next) {
             room = next;
             // Free disk space is only checked from time to time.
-            scheduler.after(random.nextLong(MOST_UNNOTICED_NANOS), onRoom);
+            scheduler.after(random.nextLong(MAX_UNNOTICED_NANOS), onRoom);
         }
     }
 

@@ -404,7 +404,7 @@ public final class Host {
         effectsAfterTakeOver = -1;
     }
 
-    /** Stalls the process until {@link #goOn}. Its clock keeps running, and inputs are kept. */
+    /** Stalls the process until {@link #resume}. Its clock keeps running, and inputs are kept. */
     public void stop() {
         if (isRunning()) {
             note("is stopped");
@@ -412,7 +412,7 @@ public final class Host {
         }
     }
 
-    /** Suspends the machine and its clock until {@link #goOn}. */
+    /** Suspends the machine and its clock until {@link #resume}. */
     public void suspend() {
         if (isRunning()) {
             note("is suspended");
@@ -423,7 +423,7 @@ public final class Host {
     }
 
     /** Ends {@link #stop} or {@link #suspend}. */
-    public void goOn() {
+    public void resume() {
         if (!stopped) {
             return;
         }
@@ -529,7 +529,7 @@ public final class Host {
             if (effectsUntilStop >= 0 && effectsUntilStop-- == 0) {
                 unfinished = effects.subList(i, effects.size());
                 stop();
-                around.scheduler.after(stopNanos, this::goOn);
+                around.scheduler.after(stopNanos, this::resume);
                 return;
             }
             if (effects.get(i) instanceof Effect.StopReplica stop && stop.distrusted()) {

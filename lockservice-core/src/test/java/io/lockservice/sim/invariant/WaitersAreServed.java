@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WaitersAreServed implements ChosenLog.Reader {
     /** Every client may have a call in the log before the chunk. */
-    private static final int MOST_COMMANDS = 50;
+    private static final int MAX_COMMANDS = 50;
 
     private int commands;
 
@@ -25,7 +25,7 @@ public final class WaitersAreServed implements ChosenLog.Reader {
         Node lock = isOwed ? grantable(state) : null;
         commands = lock == null ? 0 : commands + 1;
         Violation.unless(
-                commands <= MOST_COMMANDS,
+                commands <= MAX_COMMANDS,
                 WaitersAreServed.class,
                 "for %d commands the first waiter could have got the lock of %s",
                 commands,

@@ -11,10 +11,10 @@ import io.lockservice.cell.state.PendingWork;
  */
 public final class WorkFinishes implements ChosenLog.Reader {
     /** Every client may have a call in the log, and a chunk may wait for the events of all these calls. */
-    private static final int MOST_COMMANDS = 1_000;
+    private static final int MAX_COMMANDS = 1_000;
 
     /** Writes that add to the undelivered events. Only those that were in the log already may do so. */
-    private static final int MOST_WATCHED_WRITES = 25;
+    private static final int MAX_WATCHED_WRITES = 25;
 
     private boolean isWaiting;
     private int commands;
@@ -37,7 +37,7 @@ public final class WorkFinishes implements ChosenLog.Reader {
         commands = isWaiting ? commands + 1 : 0;
         watchedWrites = isWaiting ? watchedWrites + (isWatched ? 1 : 0) : 0;
         Violation.unless(
-                commands <= MOST_COMMANDS && watchedWrites <= MOST_WATCHED_WRITES,
+                commands <= MAX_COMMANDS && watchedWrites <= MAX_WATCHED_WRITES,
                 WorkFinishes.class,
                 "unfinished work has not advanced for %d commands, of which %d were writes with watchers",
                 commands,

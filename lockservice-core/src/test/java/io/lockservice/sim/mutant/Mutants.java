@@ -256,7 +256,7 @@ final class Mutants {
             new Mutant(
                     "notes half of the rest of a lease",
                     "leader/session/TimerNotes",
-                    "Math.max(leftMs, LEAST_INTERVALS * intervalMs);",
+                    "Math.max(leftMs, MIN_INTERVALS * intervalMs);",
                     "1 + leftMs / 2;"),
             new Mutant(
                     "a keep-alive leaves the note of its lease in the state",

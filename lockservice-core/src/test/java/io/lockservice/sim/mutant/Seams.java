@@ -24,7 +24,7 @@ final class Seams {
     /** A leader notes the age of idempotency keys once a minute, and no run is that long. */
     private static final String MARKS_KEYS = ">= MARK_EVERY_NANOS";
 
-    private static final String COUNTS_COMMANDS = "Math.max(MOST_COMMANDS,";
+    private static final String COUNTS_COMMANDS = "Math.max(MAX_COMMANDS,";
 
     private Seams() {}
 
@@ -37,7 +37,7 @@ final class Seams {
             return source.replace(MARKS_KEYS, ">= Math.min(MARK_EVERY_NANOS, keepNanos)");
         }
         if (source.contains(COUNTS_COMMANDS)) {
-            return source.replace(COUNTS_COMMANDS, "Math.max(" + Memory.class.getName() + ".commands(MOST_COMMANDS),");
+            return source.replace(COUNTS_COMMANDS, "Math.max(" + Memory.class.getName() + ".commands(MAX_COMMANDS),");
         }
         return source.contains(SAYS_SOMETHING) ? worded(source) : source;
     }

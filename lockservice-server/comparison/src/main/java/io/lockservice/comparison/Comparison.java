@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 /** The options of a comparison, and the trials that they ask for. */
 final class Comparison {
     /** Linux allows no less than a millisecond in each period. */
-    private static final double LEAST_SHARE = 0.1;
+    private static final double MIN_SHARE = 0.1;
 
     @Option(
             names = "--systems",
@@ -128,8 +128,8 @@ final class Comparison {
             throw new IllegalArgumentException(
                     "--turns, --storms, --seconds, --sync-ms, --size and --patience must be above 0");
         }
-        if (share < LEAST_SHARE) {
-            throw new IllegalArgumentException("--share must be at least " + LEAST_SHARE);
+        if (share < MIN_SHARE) {
+            throw new IllegalArgumentException("--share must be at least " + MIN_SHARE);
         }
         if (profiles && !(products.size() == 1 && products.get(0).isCell())) {
             throw new IllegalArgumentException("only one cell is profiled: add --systems lockservice");

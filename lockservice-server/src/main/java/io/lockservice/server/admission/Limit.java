@@ -54,7 +54,7 @@ public enum Limit {
                     ProblemCode.OVERLOADED,
                     "its checks are late, because many of its instances are slow or silent; /v1/quotas shows its name and its share"));
 
-    private static final int MOST_CHECK_CONNECTIONS = 2_000;
+    private static final int MAX_CHECK_CONNECTIONS = 2_000;
 
     /** At least what the target and the headers of a request count, with the objects of each header. */
     private static final int LONGEST_HEAD_BYTES = 512 << 10;
@@ -103,7 +103,7 @@ public enum Limit {
             case CHANNEL_REQUEST_BYTES -> heap.channelRequestBytes();
             case CHANNEL_KEEP_ALIVE_BYTES -> heap.channelKeepAliveBytes();
             case TRANSLATION_BYTES, LIST_BYTES, REPLY_BYTES -> heap.replyBytes();
-            case CHECK_CONNECTIONS -> MOST_CHECK_CONNECTIONS;
+            case CHECK_CONNECTIONS -> MAX_CHECK_CONNECTIONS;
         };
     }
 }

@@ -44,7 +44,7 @@ final class BackupDirectory {
     /** Files are copied and synced in chunks of this size. Otherwise a sync of the journal would wait for the whole copy. */
     private static final int CHUNK_BYTES = 1 << 22;
 
-    private static final int MOST_CELL_CHARACTERS = 100;
+    private static final int MAX_CELL_CHARACTERS = 100;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT);
 
     private final Path directory;
@@ -100,9 +100,9 @@ final class BackupDirectory {
     /** Converts the cell's name to a valid file name. Different cells get different names. */
     private static String fileName(String cell) {
         String plain = PercentText.encode(cell).replace("/", "%2F");
-        return plain.length() <= MOST_CELL_CHARACTERS
+        return plain.length() <= MAX_CELL_CHARACTERS
                 ? plain
-                : plain.substring(0, MOST_CELL_CHARACTERS) + "~"
+                : plain.substring(0, MAX_CELL_CHARACTERS) + "~"
                         + Long.toHexString(new Hash64().add(cell).value());
     }
 

@@ -15,8 +15,8 @@ import java.util.List;
  * because it may have got one after the backup. No line has a session's id, with which a reader could act in that session.
  */
 final class RestoreWait {
-    private static final int MOST_NAMED = 10;
-    private static final int MOST_CHARS = 200;
+    private static final int MAX_NAMED = 10;
+    private static final int MAX_CHARS = 200;
 
     private final StateMachine state;
 
@@ -43,11 +43,11 @@ final class RestoreWait {
         } else {
             lines.add(
                     "These clients have the longest leases in the backup. You need not wait for one whose work you have stopped:");
-            longestFirst.stream().limit(MOST_NAMED).map(this::line).forEach(lines::add);
+            longestFirst.stream().limit(MAX_NAMED).map(this::line).forEach(lines::add);
         }
-        if (longestFirst.size() > MOST_NAMED) {
-            lines.add("  " + leaseMs(longestFirst.get(MOST_NAMED)) + " ms or less: "
-                    + (longestFirst.size() - MOST_NAMED) + " more");
+        if (longestFirst.size() > MAX_NAMED) {
+            lines.add("  " + leaseMs(longestFirst.get(MAX_NAMED)) + " ms or less: " + (longestFirst.size() - MAX_NAMED)
+                    + " more");
         }
         lines.add(
                 "A holder may be newer than the backup, so also wait for the longest lease with which your programs take locks.");
@@ -112,8 +112,8 @@ final class RestoreWait {
     }
 
     private static String shown(String text) {
-        boolean isLong = text.codePointCount(0, text.length()) > MOST_CHARS;
+        boolean isLong = text.codePointCount(0, text.length()) > MAX_CHARS;
         return ControlCharacters.escaped(
-                isLong ? text.substring(0, text.offsetByCodePoints(0, MOST_CHARS)) + "..." : text);
+                isLong ? text.substring(0, text.offsetByCodePoints(0, MAX_CHARS)) + "..." : text);
     }
 }

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScheduledBackups implements AutoCloseable {
     private static final long FIRST_RETRY_MS = 60_000;
-    private static final long MOST_LOOK_MS = 10_000;
-    private static final long LEAST_LOOK_MS = 10;
+    private static final long MAX_POLL_INTERVAL_MS = 10_000;
+    private static final long MIN_POLL_INTERVAL_MS = 10;
 
     private static final Logger LOG = System.getLogger(ScheduledBackups.class.getName());
 
@@ -103,13 +103,14 @@ public final class ScheduledBackups implements AutoCloseable {
         ScheduledThreadPoolExecutor one =
                 new ScheduledThreadPoolExecutor(1, task -> daemon(task, name), new ThreadPoolExecutor.DiscardPolicy());
         thread = one;
-        one.execute(() -> lookForDirectory(target));
-        long lookMs = Math.max(LEAST_LOOK_MS, Math.min(MOST_LOOK_MS, settings.get(BACKUP_EVERY_MS) / 10));
-        looks = one.scheduleWithFixedDelay(() -> look(target, one), lookMs, lookMs, TimeUnit.MILLISECONDS);
+        one.execute(() -> checkDirectory(target));
+        long lookMs =
+                Math.max(MIN_POLL_INTERVAL_MS, Math.min(MAX_POLL_INTERVAL_MS, settings.get(BACKUP_EVERY_MS) / 10));
+        looks = one.scheduleWithFixedDelay(() -> startIfDue(target, one), lookMs, lookMs, TimeUnit.MILLISECONDS);
     }
 
     /** Warns about a missing directory on every replica, not only on the leader. */
-    private void lookForDirectory(BackupDirectory target) {
+    private void checkDirectory(BackupDirectory target) {
         try {
             target.requireDirectory();
         } catch (IOException missing) {
@@ -138,7 +139,7 @@ public final class ScheduledBackups implements AutoCloseable {
     }
 
     /** Requests a checkpoint if a backup is due. {@code one} then runs the copy. */
-    void look(BackupDirectory target, Executor one) {
+    void startIfDue(BackupDirectory target, Executor one) {
         ReplicaStatus now = replica.status();
         if (!now.ready()
                 || now.leader() != replicaId

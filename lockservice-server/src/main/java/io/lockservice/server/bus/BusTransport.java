@@ -122,13 +122,13 @@ final class BusTransport extends SocketTransport {
 
     /** Sets a size only if it must, because any size stops Linux from fitting the buffer to the line. */
     private void limitBuffer(Channel connection) {
-        boolean limitsUnsent = connection.config().setOption(UNSENT_LIMIT, 2L * SendQueue.LEAST_ENVELOPE_BYTES);
+        boolean limitsUnsent = connection.config().setOption(UNSENT_LIMIT, 2L * SendQueue.MIN_ENVELOPE_BYTES);
         if (sendBufferBytes > 0 || !limitsUnsent) {
             connection
                     .config()
                     .setOption(
                             ChannelOption.SO_SNDBUF,
-                            sendBufferBytes > 0 ? sendBufferBytes : SendQueue.MOST_ENVELOPE_BYTES);
+                            sendBufferBytes > 0 ? sendBufferBytes : SendQueue.MAX_ENVELOPE_BYTES);
         }
     }
 

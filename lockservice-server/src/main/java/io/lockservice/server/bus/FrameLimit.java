@@ -15,7 +15,7 @@ import java.lang.System.Logger.Level;
  */
 final class FrameLimit extends ChannelInboundHandlerAdapter {
     /** The maximum size of an envelope, plus the data that the event bus writes before it. */
-    static final int MOST_BYTES = Envelope.MAX_BYTES + (64 << 10);
+    static final int MAX_BYTES = Envelope.MAX_BYTES + (64 << 10);
 
     private static final int LENGTH_BYTES = 4;
     private static final Logger LOG = System.getLogger(FrameLimit.class.getName());
@@ -57,7 +57,7 @@ final class FrameLimit extends ChannelInboundHandlerAdapter {
             lengthRead = lengthRead << Byte.SIZE | bytes.getUnsignedByte(at++);
             lengthBytes++;
             if (lengthBytes == LENGTH_BYTES) {
-                if (lengthRead <= 0 || lengthRead > MOST_BYTES) {
+                if (lengthRead <= 0 || lengthRead > MAX_BYTES) {
                     return false;
                 }
                 leftBytes = lengthRead;

@@ -46,7 +46,7 @@ final class Peer {
     private final Reachability reachability = new Reachability();
     private final PeerLog log;
     private final PeerCounters counters = new PeerCounters();
-    private final SendQueue queue = new SendQueue(SendQueue.LEAST_ENVELOPE_BYTES);
+    private final SendQueue queue = new SendQueue(SendQueue.MIN_ENVELOPE_BYTES);
     private final Pieces pieces = new Pieces();
     private final HeldCalls held;
     private long logFirstUntilMs = Long.MIN_VALUE;
@@ -113,7 +113,7 @@ final class Peer {
     /** Held calls of any size leave the log a part of the window. */
     private boolean hasRoomFor(HeldCalls.Call call) {
         long nowMs = clockMs.getAsLong();
-        return (nowMs >= logFirstUntilMs || queue.bytes() < SendQueue.LEAST_ENVELOPE_BYTES)
+        return (nowMs >= logFirstUntilMs || queue.bytes() < SendQueue.MIN_ENVELOPE_BYTES)
                 && gate.admits(queue.bytes(), call.length(), Lane.LARGE_CALLS, nowMs);
     }
 

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
  */
 final class Attempts {
     /** These two limit the CPU time that checks take, also with TLS. Beyond them, attempts are late. */
-    static final int MOST_IN_A_TICK = 250;
+    static final int MAX_IN_A_TICK = 250;
 
     private static final long LONGEST_TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
@@ -67,7 +67,7 @@ final class Attempts {
         long endNanos = nanoClock.getAsLong() + LONGEST_TICK_NANOS;
         Map<Tenant, Set<Waiting>> refused = new LinkedHashMap<>();
         int started = 0;
-        while (!lines.isEmpty() && started < MOST_IN_A_TICK && (started == 0 || nanoClock.getAsLong() - endNanos < 0)) {
+        while (!lines.isEmpty() && started < MAX_IN_A_TICK && (started == 0 || nanoClock.getAsLong() - endNanos < 0)) {
             Tenant tenant = lines.keySet().iterator().next();
             Set<Waiting> line = Objects.requireNonNull(lines.remove(tenant));
             Waiting first = line.iterator().next();

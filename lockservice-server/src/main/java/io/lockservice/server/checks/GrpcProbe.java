@@ -53,7 +53,7 @@ final class GrpcProbe extends Http2FrameAdapter {
         headers.set(HttpHeaderNames.CONTENT_TYPE, "application/grpc").set(HttpHeaderNames.TE, "trailers");
         Http2ConnectionHandler http2 = new Http2ConnectionHandlerBuilder()
                 .server(false)
-                .initialSettings(new Http2Settings().pushEnabled(false).maxHeaderListSize(ReplyLimit.MOST_HEADER_BYTES))
+                .initialSettings(new Http2Settings().pushEnabled(false).maxHeaderListSize(ReplyLimit.MAX_HEADER_BYTES))
                 .gracefulShutdownTimeoutMillis(0)
                 .frameListener(new GrpcProbe(outcome))
                 .build();

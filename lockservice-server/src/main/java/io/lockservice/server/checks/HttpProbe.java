@@ -54,7 +54,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** Returns whether to read on. */
     private boolean read(byte next) {
-        if (++bytes > ReplyLimit.MOST_HEADER_BYTES || lines == ReplyLimit.MOST_PARTS) {
+        if (++bytes > ReplyLimit.MAX_HEADER_BYTES || lines == ReplyLimit.MAX_PARTS) {
             if (status == NONE && line.length() == KEPT_CHARS) {
                 // The status line itself may be that long.
                 lineEnded();

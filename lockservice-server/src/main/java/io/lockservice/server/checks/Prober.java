@@ -44,7 +44,7 @@ final class Prober {
     static final ProbeResult OUTSIDE = new ProbeResult(Finding.OUTSIDE, "the address is not in checks.allowedNetworks");
     static final ProbeResult LATE = new ProbeResult(Finding.LATE, "the replicas are too busy with other checks");
 
-    private static final int MOST_ADDRESSES = 32;
+    private static final int MAX_ADDRESSES = 32;
 
     /** A replica forgets the addresses of a host that it has not checked for the time of so many attempts. */
     private static final int KEPT_ATTEMPTS = 3;
@@ -80,7 +80,7 @@ final class Prober {
                 : known.stream()
                         .filter(allowed::contains)
                         .distinct()
-                        .limit(MOST_ADDRESSES)
+                        .limit(MAX_ADDRESSES)
                         .toList();
     }
 

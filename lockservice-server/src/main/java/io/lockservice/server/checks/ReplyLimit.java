@@ -11,10 +11,10 @@ import io.vertx.core.Promise;
  */
 final class ReplyLimit extends ChannelInboundHandlerAdapter {
     static final ProbeResult TOO_LONG = ProbeResult.unreached("the reply to the check is too long");
-    static final int MOST_HEADER_BYTES = 16 << 10;
+    static final int MAX_HEADER_BYTES = 16 << 10;
 
     /** The reply to a health check may have at most this many lines, frames or records. Tiny ones take far more CPU time than their bytes suggest. */
-    static final int MOST_PARTS = 128;
+    static final int MAX_PARTS = 128;
 
     private final Promise<ProbeResult> outcome;
 
@@ -24,7 +24,7 @@ final class ReplyLimit extends ChannelInboundHandlerAdapter {
     private final int lengthEnd;
 
     private int bytesLeft;
-    private int framesLeft = MOST_PARTS;
+    private int framesLeft = MAX_PARTS;
     private int prefixRead;
     private int rest;
 
@@ -42,7 +42,7 @@ final class ReplyLimit extends ChannelInboundHandlerAdapter {
     }
 
     static ReplyLimit ofHttp2(Promise<ProbeResult> outcome) {
-        return new ReplyLimit(outcome, MOST_HEADER_BYTES + (1 << 10), 9, 0, 3);
+        return new ReplyLimit(outcome, MAX_HEADER_BYTES + (1 << 10), 9, 0, 3);
     }
 
     @Override

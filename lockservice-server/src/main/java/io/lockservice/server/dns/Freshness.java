@@ -30,7 +30,7 @@ final class Freshness {
     private static final Logger LOG = System.getLogger(DnsServer.class.getName());
 
     /** Check again when the last check is this old, or a quarter of the maximum age if that is less. */
-    private static final long LOOK_MS = 5_000;
+    private static final long POLL_INTERVAL_MS = 5_000;
 
     private static final int LOOKS = 4;
     private static final long TICK_MS = 250;
@@ -106,11 +106,11 @@ final class Freshness {
 
     /** The time until the next {@link #tick}. Each one wakes an idle replica, so they are frequent only while a check is due. */
     private long restMs() {
-        return isWithin(lookMs() - LONG_TICK_MS) ? LONG_TICK_MS : TICK_MS;
+        return isWithin(checkIntervalMs() - LONG_TICK_MS) ? LONG_TICK_MS : TICK_MS;
     }
 
-    private long lookMs() {
-        return Math.min(LOOK_MS, maxStaleMs / LOOKS);
+    private long checkIntervalMs() {
+        return Math.min(POLL_INTERVAL_MS, maxStaleMs / LOOKS);
     }
 
     void close() {
@@ -141,7 +141,7 @@ final class Freshness {
         logChange();
         // A replica may be cut off while it first catches up. Only further checks can show that.
         boolean mustKeepAsking = isStarting() && allowsStale.getAsBoolean();
-        if (looking || (catchingUp && !mustKeepAsking) || isWithin(lookMs())) {
+        if (looking || (catchingUp && !mustKeepAsking) || isWithin(checkIntervalMs())) {
             return;
         }
         looking = true;

@@ -20,7 +20,7 @@ final class BootstrapLog {
     }
 
     /** Logs a reason once, when it has lasted for a while. */
-    void look(String current, long nowNanos) {
+    void update(String current, long nowNanos) {
         if (!current.equals(reason)) {
             reason = current;
             sinceNanos = nowNanos;

@@ -15,7 +15,7 @@ public interface DivergenceHandler {
      * @param slot the last applied slot
      * @return whether the replica keeps running with this state
      */
-    boolean goesOn(Configuration cell, long slot, String reason);
+    boolean keepsRunning(Configuration cell, long slot, String reason);
 
     /** Called when everything up to {@code slot} is applied and all differences found on the way were reported. */
     void applied(long slot);

@@ -16,7 +16,7 @@ final class LeaderLog {
     }
 
     /** Logs a line if the leader in {@code status} is another one than the last time. */
-    void look(ReplicaStatus status) {
+    void update(ReplicaStatus status) {
         int before = leader;
         leader = status.leader();
         if (leader == before) {

@@ -101,11 +101,11 @@ public final class LoopThrottler {
         if (!isPlanned && !(waiting.isEmpty() && yielding.isEmpty())) {
             isPlanned = true;
             plannedNanos = nanoClock.getAsLong();
-            nextIteration.execute(this::goOn);
+            nextIteration.execute(this::runBatch);
         }
     }
 
-    private void goOn() {
+    private void runBatch() {
         long now = nanoClock.getAsLong();
         long untilNanos = now + Math.max(USUAL_NANOS, Math.min(LONGEST_NANOS, (now - plannedNanos) / 4));
         done = 0;

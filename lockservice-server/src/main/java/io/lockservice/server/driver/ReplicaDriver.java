@@ -637,11 +637,11 @@ public final class ReplicaDriver implements ReplicaCalls {
             carryOut(stepReplica());
             stepAlarm.set(replica.dueNanos());
             if (!replica.configuration().isBootstrapped()) {
-                bootstrapLog.look(status.notReadyReason(), lastStepAtNanos);
+                bootstrapLog.update(status.notReadyReason(), lastStepAtNanos);
             }
-            leaderLog.look(status);
+            leaderLog.update(status);
             hungDiskLog.update(replica.isDiskHung());
-            versionLog.look(status);
+            versionLog.update(status);
             warnIfHeapIsNearlyFull();
             divergenceHandler.applied(status.appliedSlot());
             revisionWaits.reached(status.revision());
@@ -799,7 +799,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private void stop(Effect.StopReplica stop) {
         if (stop.distrusted()) {
             long slot = replica.status().appliedSlot();
-            if (divergenceHandler.goesOn(configuration, slot, stop.reason())) {
+            if (divergenceHandler.keepsRunning(configuration, slot, stop.reason())) {
                 return;
             }
             // Ends the iteration without the remaining effects.

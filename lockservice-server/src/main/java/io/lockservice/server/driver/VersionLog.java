@@ -21,7 +21,7 @@ final class VersionLog {
     }
 
     /** Logs what has changed since the last time. */
-    void look(ReplicaStatus status) {
+    void update(ReplicaStatus status) {
         Reply.CellLevel now = status.cell().level();
         if (now == null || now.equals(seen) || status.leader() != self || !status.ready()) {
             return;

@@ -161,7 +161,7 @@ public final class HttpApi {
                     Math.max(1, Math.min(MAX_SWEEP_MS, settings.timeouts().bodyMs() / 4));
             StrictAclsWarning aclWarning = new StrictAclsWarning(admission.authenticator());
             long timer = vertx.setPeriodic(sweepMs, tick -> {
-                aclWarning.look(shared.replica().status());
+                aclWarning.update(shared.replica().status());
                 bodies.sweep();
                 connections.sweep();
                 shared.waits().sweep();

@@ -21,7 +21,7 @@ final class RecentRequests {
     private static final int SLOWEST_PERCENT = 99;
 
     /** Answers that take longer than a minute count as a minute. */
-    private static final long MOST_NANOS = 60_000_000_000L;
+    private static final long MAX_NANOS = 60_000_000_000L;
 
     /** Digits of a duration that are exact. */
     private static final int PRECISION = 2;
@@ -29,7 +29,7 @@ final class RecentRequests {
     private final InstantSource clock;
     private final LongAdder requests = new LongAdder();
     private final LongAdder failed = new LongAdder();
-    private final Recorder answers = new Recorder(MOST_NANOS, PRECISION);
+    private final Recorder answers = new Recorder(MAX_NANOS, PRECISION);
     private final Histogram ofInterval = answers.getIntervalHistogram();
     private final Deque<RequestStatsResource.Sample> samples = new ArrayDeque<>();
 
@@ -55,7 +55,7 @@ final class RecentRequests {
 
     void answered(long nanos) {
         moveOn();
-        answers.recordValue(Math.max(0, Math.min(nanos, MOST_NANOS)));
+        answers.recordValue(Math.max(0, Math.min(nanos, MAX_NANOS)));
     }
 
     /** The intervals that are over, oldest first. */
@@ -85,7 +85,7 @@ final class RecentRequests {
                 failed.sumThenReset(),
                 percentile(MEDIAN),
                 percentile(SLOWEST_PERCENT)));
-        for (long quiet = Math.max(interval + 1, next - RequestStatsResource.MOST_SAMPLES); quiet < next; quiet++) {
+        for (long quiet = Math.max(interval + 1, next - RequestStatsResource.MAX_SAMPLES); quiet < next; quiet++) {
             add(new RequestStatsResource.Sample(
                     quiet * RequestStatsResource.INTERVAL_MS, 0, 0, Double.NaN, Double.NaN));
         }
@@ -96,7 +96,7 @@ final class RecentRequests {
 
     private void add(RequestStatsResource.Sample sample) {
         samples.add(sample);
-        if (samples.size() > RequestStatsResource.MOST_SAMPLES) {
+        if (samples.size() > RequestStatsResource.MAX_SAMPLES) {
             samples.remove();
         }
     }

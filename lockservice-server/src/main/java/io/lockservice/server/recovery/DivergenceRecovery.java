@@ -65,7 +65,7 @@ public final class DivergenceRecovery implements DivergenceHandler {
     }
 
     @Override
-    public boolean goesOn(Configuration cell, long slot, String reason) {
+    public boolean keepsRunning(Configuration cell, long slot, String reason) {
         DivergenceMarker before = known;
         boolean isExpected = before != null && (isRecovering || slot <= before.slot());
         boolean isAlone = cell.voters().equals(List.of(self));

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  */
 final class EmptiedServices {
     static final long KEPT_NANOS = Duration.ofHours(1).toNanos();
-    private static final int MOST_TAGS = 32;
+    private static final int MAX_TAGS = 32;
 
     private final LongSupplier nanoClock;
 
@@ -40,7 +40,7 @@ final class EmptiedServices {
                         tags.stream().mapToInt(String::hashCode),
                         before == null ? IntStream.empty() : Arrays.stream(before.tags()))
                 .distinct()
-                .limit(MOST_TAGS)
+                .limit(MAX_TAGS)
                 .toArray();
         losses.put(service, new Loss(nanoClock.getAsLong(), all));
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StatusLog implements ServiceView.Listener {
     /** Limits the memory for lines if nobody reads the log. */
-    static final int MOST_WAITING = 10_000;
+    static final int MAX_WAITING = 10_000;
 
     private static final System.Logger LOG = System.getLogger(StatusLog.class.getName());
 
@@ -40,7 +40,7 @@ public final class StatusLog implements ServiceView.Listener {
     public void changed(Name instance, StatusChange change, @Nullable Status now) {
         if (change.timeMs() < startMs) {
             return;
-        } else if (waiting.get() >= MOST_WAITING) {
+        } else if (waiting.get() >= MAX_WAITING) {
             leftOut.incrementAndGet();
             return;
         }

@@ -24,8 +24,8 @@ public final class AclReport {
             "strict ACLs are off: unless ACLs say otherwise, every principal may write ACL files,"
                     + " and change the ACLs of any node. Once all members run this version, run: lockctl acl strict";
 
-    private static final int MOST_NODES = 1_000;
-    private static final int MOST_WARNINGS = 100;
+    private static final int MAX_NODES = 1_000;
+    private static final int MAX_WARNINGS = 100;
 
     private final Authenticator callers;
     private final List<NamedAcls> rules = new ArrayList<>();
@@ -57,8 +57,8 @@ public final class AclReport {
     public void add(Reply.AclPage page) {
         strictAcls = page.closed();
         rules.addAll(page.rules());
-        complete &= nodes.size() + page.nodes().size() <= MOST_NODES;
-        page.nodes().stream().limit(MOST_NODES - (long) nodes.size()).forEach(nodes::add);
+        complete &= nodes.size() + page.nodes().size() <= MAX_NODES;
+        page.nodes().stream().limit(MAX_NODES - (long) nodes.size()).forEach(nodes::add);
         for (Reply.AclFile file : page.files()) {
             fileBytes += ReplySize.of(file);
             if (fileBytes <= ReplySize.MOST_BYTES) {
@@ -138,7 +138,7 @@ public final class AclReport {
     public List<Warning> warnings() {
         return Stream.of(ofCell(), ofZnodes(), ofGrants(), ofMissingFiles(), ofLines())
                 .flatMap(some -> some)
-                .limit(MOST_WARNINGS)
+                .limit(MAX_WARNINGS)
                 .toList();
     }
 

@@ -31,7 +31,7 @@ public final class AuditLog implements AutoCloseable {
     private static final long CLOSE_SECONDS = 10;
 
     /** How many requests may wait for a slow disk. For the changes of operators there is as much room again. */
-    private static final int MOST_WAITING = 10_000;
+    private static final int MAX_WAITING = 10_000;
 
     /** Maximum number of refusals written per second. Further ones are only counted. */
     private static final int REFUSALS_A_SECOND = 10;
@@ -119,7 +119,7 @@ public final class AuditLog implements AutoCloseable {
             leftOut = 0;
         }
         Entry entry = new Entry(clock.instant(), author, actions, outcome, unwritten);
-        int mostWaiting = entry.isChangeOfOperator() ? 2 * MOST_WAITING : MOST_WAITING;
+        int mostWaiting = entry.isChangeOfOperator() ? 2 * MAX_WAITING : MAX_WAITING;
         if (writer.isShutdown() || writer.getQueue().size() >= mostWaiting) {
             actions.forEach(each -> missing(line(entry, each), "it is closed, or the disk is too slow"));
         } else {
@@ -134,7 +134,7 @@ public final class AuditLog implements AutoCloseable {
             refusalsInSecond = 0;
         }
         refusalsInSecond++;
-        return refusalsInSecond <= REFUSALS_A_SECOND && writer.getQueue().size() < MOST_WAITING / 2;
+        return refusalsInSecond <= REFUSALS_A_SECOND && writer.getQueue().size() < MAX_WAITING / 2;
     }
 
     private void write(Entry entry) {

@@ -39,7 +39,7 @@ public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
     static final int SWEEPS = 15;
 
     /** Maximum number of calls that are over, and still followed. */
-    private static final int MOST_ENDED = 10_000;
+    private static final int MAX_ENDED = 10_000;
 
     /** The author of changes that no client has asked for, such as those of a session that expires. */
     private static final Author THE_CELL =
@@ -211,7 +211,7 @@ public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
         followed.outcome = reply == null || refusal != null ? UNKNOWN : DONE;
         followed.endedAtSweep = sweeps;
         ended.add(followed);
-        if (ended.size() > MOST_ENDED) {
+        if (ended.size() > MAX_ENDED) {
             recordAsked(ended.iterator().next());
         }
     }

@@ -29,17 +29,17 @@ final class FetchedKeys {
     /** The least time between two fetches. Anybody can ask for one, with a forged token. */
     static final long PAUSE_MS = 3_000;
 
-    static final int MOST_WAITERS = 256;
+    static final int MAX_WAITERS = 256;
 
     private static final Logger LOG = System.getLogger(Jwts.class.getName());
     private static final long RETRY_MS = 15_000;
 
     /** A token without a {@code kid} is checked against each key. */
-    private static final int MOST_KEYS = 256;
+    private static final int MAX_KEYS = 256;
 
     private final KeyDownload download;
     private final URI address;
-    private final BlockingQueue<CompletableFuture<Boolean>> waiters = new ArrayBlockingQueue<>(MOST_WAITERS);
+    private final BlockingQueue<CompletableFuture<Boolean>> waiters = new ArrayBlockingQueue<>(MAX_WAITERS);
     private volatile IssuerKeys keys = new IssuerKeys(List.of(), List.of());
     private volatile @Nullable String failure;
     private volatile boolean isClosed;
@@ -144,8 +144,8 @@ final class FetchedKeys {
     private static IssuerKeys parse(byte[] document) throws IOException {
         try {
             IssuerKeys parsed = IssuerKeys.parse(document);
-            if (parsed.usable().size() + parsed.leftOut().size() > MOST_KEYS) {
-                throw new IOException("the reply has more than " + MOST_KEYS + " keys");
+            if (parsed.usable().size() + parsed.leftOut().size() > MAX_KEYS) {
+                throw new IOException("the reply has more than " + MAX_KEYS + " keys");
             }
             return parsed;
         } catch (IllegalArgumentException wrong) {

@@ -31,8 +31,8 @@ public final class HostNames {
             "host.minikube.internal",
             "host.testcontainers.internal");
 
-    private static final int MOST_REPORTED = 20;
-    private static final int MOST_SHOWN_CHARS = 253;
+    private static final int MAX_REPORTED = 20;
+    private static final int MAX_SHOWN_CHARS = 253;
 
     /** What happens to a request for any other name. */
     private enum Others {
@@ -97,9 +97,9 @@ public final class HostNames {
             lastOwn = host;
             return;
         }
-        String shown = name.substring(0, Math.min(name.length(), MOST_SHOWN_CHARS));
+        String shown = name.substring(0, Math.min(name.length(), MAX_SHOWN_CHARS));
         String remedy = "add it to http.allowedHosts in the configuration of the cell";
-        if (reported.size() < MOST_REPORTED && reported.add(shown)) {
+        if (reported.size() < MAX_REPORTED && reported.add(shown)) {
             String what = others == Others.REFUSED ? "refused" : "served";
             LOG.log(Level.WARNING, "{0} a request for the host {1}. If that name is yours, {2}", what, shown, remedy);
         }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 record IssuerKey(String hash, @Nullable String id, Set<JWSAlgorithm> algorithms, JWSVerifier verifier) {
     /** RFC 7518, section 3.3. */
-    private static final int LEAST_RSA_BITS = 2_048;
+    private static final int MIN_RSA_BITS = 2_048;
 
     private static final Set<Curve> CURVES = Set.of(Curve.P_256, Curve.P_384, Curve.P_521);
 
@@ -55,8 +55,8 @@ record IssuerKey(String hash, @Nullable String id, Set<JWSAlgorithm> algorithms,
         if (key instanceof RSAPublicKey rsa) {
             int bits = rsa.getModulus().bitLength();
             // Some generators make a modulus whose first bit is 0.
-            if (bits < LEAST_RSA_BITS - 1) {
-                throw new IllegalArgumentException("has only " + bits + " bits; an RSA key needs " + LEAST_RSA_BITS);
+            if (bits < MIN_RSA_BITS - 1) {
+                throw new IllegalArgumentException("has only " + bits + " bits; an RSA key needs " + MIN_RSA_BITS);
             }
             return new RSASSAVerifier(rsa);
         }

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread.
  */
 final class Jwts {
-    private static final int MOST_REMEMBERED = 10_000;
-    private static final long MOST_SECONDS = Long.MAX_VALUE / 2_000;
+    private static final int MAX_REMEMBERED = 10_000;
+    private static final long MAX_SECONDS = Long.MAX_VALUE / 2_000;
     private static final String NOT_SIGNED = "has no valid signature of a known key";
 
     /** Other claims may be of any type. Some issuers write a number into {@code jti}, for example. */
@@ -112,7 +112,7 @@ final class Jwts {
             throw new IllegalArgumentException("has no JSON object with its claims");
         }
         Verified verified = verify(signed, payload);
-        if (remembered.size() >= MOST_REMEMBERED) {
+        if (remembered.size() >= MAX_REMEMBERED) {
             remembered.clear();
         }
         remembered.put(StaticToken.hash(token), verified);
@@ -220,7 +220,7 @@ final class Jwts {
         checked.keySet().retainAll(CHECKED_CLAIMS);
         // Nimbus converts seconds to milliseconds, and does not notice an overflow.
         checked.replaceAll((claim, value) -> value instanceof Number time
-                ? (Object) Math.max(-MOST_SECONDS, Math.min(MOST_SECONDS, time.longValue()))
+                ? (Object) Math.max(-MAX_SECONDS, Math.min(MAX_SECONDS, time.longValue()))
                 : value);
         try {
             return JWTClaimsSet.parse(checked);

@@ -18,7 +18,7 @@ public final class StrictAclsWarning {
     }
 
     /** Call it about once a second. Only a replica that has caught up knows the answer, and its view of the cell lags a little. */
-    public void look(ReplicaStatus status) {
+    public void update(ReplicaStatus status) {
         Reply.CellLevel level = status.cell().level();
         boolean knows = wasReady && status.ready();
         wasReady = status.ready();

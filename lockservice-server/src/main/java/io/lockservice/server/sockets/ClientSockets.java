@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Moves the sockets of a port from the replica's loop to socket loops, which end with their Vert.x instance. */
 public final class ClientSockets {
     /** The replica's loop could not keep more of them busy. */
-    private static final int MOST_LOOPS = 8;
+    private static final int MAX_LOOPS = 8;
 
     private final int loopCount;
     private final IoHandlerFactory sockets;
@@ -93,7 +93,7 @@ public final class ClientSockets {
 
     private List<SocketLoop> loops(ContextInternal replica) {
         if (loops.isEmpty()) {
-            loops = IntStream.range(0, Math.max(1, Math.min(MOST_LOOPS, loopCount)))
+            loops = IntStream.range(0, Math.max(1, Math.min(MAX_LOOPS, loopCount)))
                     .mapToObj(number -> SocketLoop.open(number, sockets, replica.nettyEventLoop()))
                     .toList();
             replica.owner()

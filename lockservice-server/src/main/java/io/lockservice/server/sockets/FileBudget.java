@@ -8,9 +8,9 @@ public record FileBudget(int files) {
     /** Java has raised the soft limit to the hard one by now. */
     public static final FileBudget OF_PROCESS = new FileBudget(limitOfProcess());
 
-    private static final int LEAST_OWN_FILES = 256;
-    private static final int MOST_CHECK_FILES = 2_400;
-    private static final int MOST_DNS_FILES = 1_000;
+    private static final int MIN_OWN_FILES = 256;
+    private static final int MAX_CHECK_FILES = 2_400;
+    private static final int MAX_DNS_FILES = 1_000;
 
     private static int limitOfProcess() {
         long limit = ModuleLayer.boot().findModule("jdk.management").isPresent()
@@ -22,11 +22,11 @@ public record FileBudget(int files) {
 
     /** For the journal, checkpoints, the bus and Java itself. */
     private int ownFiles() {
-        return Math.min(files / 2, Math.max(LEAST_OWN_FILES, files / 32));
+        return Math.min(files / 2, Math.max(MIN_OWN_FILES, files / 32));
     }
 
     private int checkFiles() {
-        return Math.min(MOST_CHECK_FILES, files / 8);
+        return Math.min(MAX_CHECK_FILES, files / 8);
     }
 
     /** For health checks. The rest of their files is for their reserve and their lookups. */
@@ -41,7 +41,7 @@ public record FileBudget(int files) {
 
     /** The part of the sockets that DNS may use. */
     public int dnsConnections() {
-        return Math.min(MOST_DNS_FILES, sockets() / 16);
+        return Math.min(MAX_DNS_FILES, sockets() / 16);
     }
 
     /** For HTTP, channels and ZooKeeper's ports. The other sockets are for their reserve, for handshakes and for refusals. */

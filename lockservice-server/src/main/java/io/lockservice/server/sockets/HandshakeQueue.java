@@ -128,7 +128,7 @@ final class HandshakeQueue {
         plan();
     }
 
-    private boolean canGoOn() {
+    private boolean canRunStep() {
         boolean hasStep = !begun.isEmpty() || (fresh.size() > 0 && unanswered < UNANSWERED && !isPaused());
         return hasStep && computations < AT_ONCE && arriving.size() < mostArriving;
     }
@@ -141,16 +141,16 @@ final class HandshakeQueue {
     }
 
     private void plan() {
-        if (!isPlanned && canGoOn()) {
+        if (!isPlanned && canRunStep()) {
             isPlanned = true;
             // A scheduled task runs only after the loop has read its sockets again.
-            var unused = loop.schedule(this::goOn, 0, TimeUnit.NANOSECONDS);
+            var unused = loop.schedule(this::runSteps, 0, TimeUnit.NANOSECONDS);
         }
     }
 
-    private void goOn() {
+    private void runSteps() {
         try {
-            for (int steps = 0; steps < AT_ONCE && canGoOn(); steps++) {
+            for (int steps = 0; steps < AT_ONCE && canRunStep(); steps++) {
                 (begun.isEmpty() ? takeFresh() : begun.removeFirst()).run();
             }
         } finally {

@@ -26,16 +26,16 @@ final class PlainQueue {
     /** Runs {@code handOver} in its turn. */
     void add(Runnable handOver) {
         waiting.add(handOver);
-        goOn();
+        handOverWaiting();
     }
 
-    private void goOn() {
+    private void handOverWaiting() {
         while (arriving < ARRIVING && !waiting.isEmpty()) {
             waiting.remove().run();
             arriving++;
             afterReplica.execute(() -> {
                 arriving--;
-                goOn();
+                handOverWaiting();
             });
         }
     }

@@ -7,7 +7,7 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
  * behind, so that large requests wait in the operating system and keep-alives still pass.
  */
 final class ReadSizes extends DefaultMaxMessagesRecvByteBufAllocator {
-    private static final int LEAST_BYTES = 2 << 10;
+    private static final int MIN_BYTES = 2 << 10;
     private static final int BEHIND_BYTES = 1 << 20;
 
     private final SocketLoop loop;
@@ -24,8 +24,8 @@ final class ReadSizes extends DefaultMaxMessagesRecvByteBufAllocator {
             @Override
             public int guess() {
                 return loop.unreadBytes().get() > BEHIND_BYTES
-                        ? LEAST_BYTES
-                        : Math.max(LEAST_BYTES, Math.min(mostBytes, 4 * lastBytesRead()));
+                        ? MIN_BYTES
+                        : Math.max(MIN_BYTES, Math.min(mostBytes, 4 * lastBytesRead()));
             }
         };
     }

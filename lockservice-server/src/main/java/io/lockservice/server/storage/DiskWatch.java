@@ -20,11 +20,11 @@ import java.util.function.Consumer;
  */
 public final class DiskWatch implements AutoCloseable {
     private static final Logger LOG = System.getLogger(DiskWatch.class.getName());
-    private static final long LOOK_EVERY_MS = 250;
+    private static final long POLL_INTERVAL_MS = 250;
     private static final long LONGEST_MS = 1_000;
 
     /** No disk is filled faster than this, so one with much free space is checked less often. */
-    private static final long MOST_BYTES_PER_MS = 4 << 20;
+    private static final long MAX_BYTES_PER_MS = 4 << 20;
 
     /**
      * After the disk was low, this fraction of the required space must be free in addition before the disk counts as
@@ -49,7 +49,7 @@ public final class DiskWatch implements AutoCloseable {
     private DiskSpace room = DiskSpace.ENOUGH;
     private boolean hasSpareRoom = true;
     private int looksUntilTry;
-    private long nextMs = LOOK_EVERY_MS;
+    private long nextMs = POLL_INTERVAL_MS;
 
     /** The disk to check. All methods may block. */
     public interface Disk {
@@ -109,7 +109,7 @@ public final class DiskWatch implements AutoCloseable {
     private void run() {
         try {
             do {
-                look();
+                checkFreeSpace();
             } while (!closed.await(nextMs, TimeUnit.MILLISECONDS));
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
@@ -117,7 +117,7 @@ public final class DiskWatch implements AutoCloseable {
     }
 
     /** Checks once. */
-    void look() {
+    void checkFreeSpace() {
         try {
             long freeBytes = disk.freeBytes();
             long neededBytes = neededBytes();
@@ -133,8 +133,8 @@ public final class DiskWatch implements AutoCloseable {
                 freeBytes += disk.unfinishedBytes();
             }
             become(spaceWith(freeBytes, neededBytes), freeBytes, neededBytes);
-            long lastsMs = room == DiskSpace.ENOUGH ? (freeBytes - neededBytes) / MOST_BYTES_PER_MS : 0;
-            nextMs = Math.max(LOOK_EVERY_MS, Math.min(LONGEST_MS, lastsMs));
+            long lastsMs = room == DiskSpace.ENOUGH ? (freeBytes - neededBytes) / MAX_BYTES_PER_MS : 0;
+            nextMs = Math.max(POLL_INTERVAL_MS, Math.min(LONGEST_MS, lastsMs));
         } catch (IOException | UncheckedIOException failed) {
             LOG.log(Level.WARNING, "{0}: could not read the free space of its disk: {1}", name, failed);
         }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaTls {
     private static final Logger LOG = System.getLogger(ReplicaTls.class.getName());
-    private static final long LOOK_EVERY_MS = 1_000;
+    private static final long POLL_INTERVAL_MS = 1_000;
     private static final String WITHDRAWN =
             "was revoked, so the other replicas refuse it; give a new one with a new key";
 
@@ -104,11 +104,12 @@ public final class ReplicaTls {
     public void watch(Vertx vertx) {
 
         // Unordered, so that a file system that hangs holds up nothing else.
-        vertx.setPeriodic(LOOK_EVERY_MS, timer -> vertx.executeBlocking(Executors.callable(this::look), false));
+        vertx.setPeriodic(
+                POLL_INTERVAL_MS, timer -> vertx.executeBlocking(Executors.callable(this::refreshIfChanged), false));
     }
 
     /** Uses the files if they have changed. If they are wrong, keeps the earlier certificates and logs why. Then checks the connections. */
-    void look() {
+    void refreshIfChanged() {
         if (isLooking.compareAndSet(false, true)) {
             try {
                 current.refresh();

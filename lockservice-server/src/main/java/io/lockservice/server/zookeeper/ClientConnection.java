@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientConnection implements Drainable {
     private static final Logger LOG = System.getLogger(ZooKeeperPort.class.getName());
-    private static final int MOST_FIRST_BYTES = 256;
+    private static final int MAX_FIRST_BYTES = 256;
     private static final long FIRST_FRAME_NANOS = 10_000_000_000L;
 
     /** How long a frame may take to arrive, and a client may leave its replies unread. Both keep memory from others. */
@@ -180,7 +180,7 @@ final class ClientConnection implements Drainable {
             // A list of clients may be longer than the socket takes at once.
             socket.write(Buffer.buffer()).onComplete(sent -> close(Disconnect.byClient()));
             return false;
-        } else if (handshake == null && (length < 0 || length > MOST_FIRST_BYTES)) {
+        } else if (handshake == null && (length < 0 || length > MAX_FIRST_BYTES)) {
             throw new Disconnect(
                     Reason.MALFORMED,
                     "the client does not speak ZooKeeper's protocol, or uses TLS where this port does not");

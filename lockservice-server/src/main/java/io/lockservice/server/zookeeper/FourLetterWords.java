@@ -42,7 +42,7 @@ final class FourLetterWords {
     private static final String PROTOCOL = "3.9.0";
 
     /** The event loop builds a list in one turn. */
-    private static final int MOST_CLIENTS = 1_000;
+    private static final int MAX_CLIENTS = 1_000;
 
     private final String version;
     private final int replicaId;
@@ -142,7 +142,7 @@ final class FourLetterWords {
         return connections.stream()
                 .filter(each ->
                         asker.isOperator() || (seesOwn && each.principal().equals(asker.inCell())))
-                .limit(MOST_CLIENTS)
+                .limit(MAX_CLIENTS)
                 .map(each -> each.describe(withSessions) + "\n")
                 .collect(Collectors.joining("", "", "\n"));
     }

@@ -29,7 +29,7 @@ final class PortLog {
     static final long PERIOD_NANOS = 60_000_000_000L;
 
     /** A longer explanation quotes a long text of the client. It loses its middle, because the remedy is at its end. */
-    private static final int MOST_CHARACTERS = 600;
+    private static final int MAX_CHARACTERS = 600;
 
     private final ServerStats stats;
     private final LongSupplier clock;
@@ -104,9 +104,9 @@ final class PortLog {
     }
 
     private static String shortened(String text) {
-        return text.length() <= MOST_CHARACTERS
+        return text.length() <= MAX_CHARACTERS
                 ? text
-                : text.substring(0, MOST_CHARACTERS / 2) + "..." + text.substring(text.length() - MOST_CHARACTERS / 2);
+                : text.substring(0, MAX_CHARACTERS / 2) + "..." + text.substring(text.length() - MAX_CHARACTERS / 2);
     }
 
     /** Ends the periods that are over, or {@code all}, and says how many lines they have left out. */

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** Answers the requests of one client that need only this replica: reads, and those about watches. */
 final class ReadProcessor {
     /** The data that a multi reads are copied at once. Java's client takes replies of 1 MiB unless it is told otherwise. */
-    private static final int MOST_DATA_BYTES = 8 << 20;
+    private static final int MAX_DATA_BYTES = 8 << 20;
 
     private static final int PAGE = 1_000;
 
@@ -356,7 +356,7 @@ final class ReadProcessor {
                 results.add(out -> out.failedPart(refusal.code()));
             }
             dataBytes += part.op() == OpCode.GET_DATA ? replyBytes - before : 0;
-            if (dataBytes > MOST_DATA_BYTES) {
+            if (dataBytes > MAX_DATA_BYTES) {
                 throw new ErrorReply(
                         ErrorCode.MARSHALLING_ERROR,
                         Reason.REPLY_SIZE,

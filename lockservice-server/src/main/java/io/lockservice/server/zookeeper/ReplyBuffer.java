@@ -21,7 +21,7 @@ final class ReplyBuffer {
     private static final int FULL_BYTES = 64 << 10;
 
     /** Notifications cannot wait, so a client that does not read them is cut off. */
-    private static final int MOST_BYTES = 32 << 20;
+    private static final int MAX_BYTES = 32 << 20;
 
     /** About the heap that each write takes besides its bytes, until the socket has taken it. */
     private static final int WRITE_BYTES = 256;
@@ -61,7 +61,7 @@ final class ReplyBuffer {
         this.onEnd = onEnd;
         this.room = caller.replies();
         room.onCutOff(this::cutOff);
-        this.mostBytes = Math.min(MOST_BYTES, port.mostUnreadBytes());
+        this.mostBytes = Math.min(MAX_BYTES, port.mostUnreadBytes());
     }
 
     private void cutOff() {

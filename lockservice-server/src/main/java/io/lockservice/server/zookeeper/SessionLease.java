@@ -25,7 +25,7 @@ final class SessionLease {
     private static final long RECONNECT_MS = 1_500;
 
     /** Every keep-alive may take this long, which is enough to send it a second time. */
-    private static final long LEAST_WAIT_MS = 400;
+    private static final long MIN_WAIT_MS = 400;
 
     private static final long NANOS_PER_MS = 1_000_000;
     private static final long RETRY_MS = 100;
@@ -128,7 +128,7 @@ final class SessionLease {
         waits.call(
                 new Request.KeepAlive(session, 0, Request.KeepAlive.NO_ACK),
                 null,
-                Math.max(LEAST_WAIT_MS, leftNanos() / NANOS_PER_MS - RECONNECT_MS),
+                Math.max(MIN_WAIT_MS, leftNanos() / NANOS_PER_MS - RECONNECT_MS),
                 answer -> answered(answer.reply()));
     }
 

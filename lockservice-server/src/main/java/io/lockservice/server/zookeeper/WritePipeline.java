@@ -84,7 +84,7 @@ final class WritePipeline {
         this.firstTurn = opened.turn();
         this.lastTurn = firstTurn;
         this.timeoutMs = timeoutMs;
-        this.mostBytes = mostFrameBytes + WriteRequest.MOST_EXTRA_BYTES;
+        this.mostBytes = mostFrameBytes + WriteRequest.MAX_EXTRA_BYTES;
         this.memory = caller.share(Limit.TRANSLATION_BYTES);
         this.onProgress = onProgress;
     }

@@ -34,14 +34,14 @@ import org.jspecify.annotations.Nullable;
 /** A request that changes znodes, as the operations of one transaction. They make ZooKeeper's checks in ZooKeeper's order. */
 final class WriteRequest {
     /** How much longer than its request a transaction may be, in the heap and in the log. This keeps it far below the limit of the bus. */
-    static final int MOST_EXTRA_BYTES = 4 << 20;
+    static final int MAX_EXTRA_BYTES = 4 << 20;
 
     static final Problem TOO_LARGE = new Problem(
             ProblemCode.CONTENT_TOO_LARGE,
             "a multi of a ZooKeeper client has more than calls.maxParts parts, or is too large; split it");
 
     /** The log repeats the client's logins in each part, so a short request could make a huge command. */
-    private static final int MOST_LOGIN_BYTES = 1 << 20;
+    private static final int MAX_LOGIN_BYTES = 1 << 20;
 
     /** How far the clock of a later restore may be behind that of this replica. */
     private static final long CLOCK_ERROR_MS = 86_400_000;
@@ -111,7 +111,7 @@ final class WriteRequest {
             try {
                 // An operator who allows many parts also allows the heap for them, with paths of a usual length.
                 isTooLarge = parts.size() == mostParts
-                        || extraBytes > Math.max(MOST_EXTRA_BYTES, (PART_BYTES + 128L) * mostParts);
+                        || extraBytes > Math.max(MAX_EXTRA_BYTES, (PART_BYTES + 128L) * mostParts);
                 if (isTooLarge) {
                     throw ErrorReply.of(TOO_LARGE);
                 }
@@ -289,7 +289,7 @@ final class WriteRequest {
     }
 
     boolean repeatsLoginsTooOften() {
-        return loginBytes > MOST_LOGIN_BYTES;
+        return loginBytes > MAX_LOGIN_BYTES;
     }
 
     /** About the heap that this takes beyond the length of its frame. */

@@ -77,8 +77,8 @@ class ScheduledBackupsTest {
                     new ScheduledBackups.Clocks(() -> nowMs, () -> (nowMs - START) * 1_000_000));
         }
 
-        void look() {
-            scheduled.look(directory, Runnable::run);
+        void startIfDue() {
+            scheduled.startIfDue(directory, Runnable::run);
         }
 
         BackupStatus status() {
@@ -91,7 +91,7 @@ class ScheduledBackupsTest {
         Started replica = new Started(1, 3);
         for (int i = 0; i < 50; i++) {
             backups.write("content " + i);
-            replica.look();
+            replica.startIfDue();
             nowMs += EVERY_MS / 10;
         }
         assertEquals(5, requested);
@@ -115,8 +115,8 @@ class ScheduledBackupsTest {
         Started second = new Started(2, 5);
         for (int i = 0; i < 30; i++) {
             leader = i == 15 ? 2 : i == 14 ? 0 : leader;
-            first.look();
-            second.look();
+            first.startIfDue();
+            second.startIfDue();
             nowMs += EVERY_MS / 10;
         }
         assertEquals(3, names().size());
@@ -129,22 +129,22 @@ class ScheduledBackupsTest {
         Started replica = new Started(1, 5);
         Runnable complete = cell.holdCheckpoints();
         for (int i = 0; i < 30; i++) {
-            replica.look();
+            replica.startIfDue();
             nowMs += EVERY_MS / 10;
         }
         complete.run();
-        replica.look();
+        replica.startIfDue();
         assertEquals(1, requested);
         assertEquals(new BackupStatus(nowMs, 0, ""), replica.status());
         nowMs += EVERY_MS;
-        replica.look();
+        replica.startIfDue();
         assertEquals(2, names().size());
     }
 
     @Test
     void aFormerLeaderThatFinishesLateDoesNotDeleteTheBackupOfItsSuccessor() throws IOException {
         Runnable complete = cell.holdCheckpoints();
-        new Started(1, 1).look();
+        new Started(1, 1).startIfDue();
         leader = 2;
         Path newer = Files.createFile(target.resolve("test-99-20261125T100001Z.checkpoint"));
         complete.run();
@@ -154,16 +154,16 @@ class ScheduledBackupsTest {
 
     @Test
     void aRestartCausesNoExtraBackup() throws IOException {
-        new Started(1, 5).look();
+        new Started(1, 5).startIfDue();
         for (int i = 1; i < 10; i++) {
             nowMs += EVERY_MS / 10;
             Started again = new Started(1, 5);
-            again.look();
+            again.startIfDue();
             assertEquals(1, names().size());
             assertEquals(START, again.status().lastSuccessUnixMs());
         }
         nowMs += EVERY_MS / 10;
-        new Started(1, 5).look();
+        new Started(1, 5).startIfDue();
         assertEquals(2, names().size());
     }
 
@@ -173,12 +173,12 @@ class ScheduledBackupsTest {
         Started replica = new Started(1, 50);
         for (int i = 0; i < 20; i++) {
             backups.write("content " + i);
-            replica.look();
+            replica.startIfDue();
             nowMs += EVERY_MS / 10;
         }
         assertEquals(3, names().size());
         nowMs -= EVERY_MS / 2;
-        replica.look();
+        replica.startIfDue();
         assertEquals(3, names().size(), "no extra backup after the clock was set back a little");
     }
 
@@ -188,7 +188,7 @@ class ScheduledBackupsTest {
         try (LogLines log = new LogLines(ScheduledBackups.class.getName())) {
             Started replica = new Started(1, 5);
             for (int i = 0; i < 120; i++) {
-                replica.look();
+                replica.startIfDue();
                 nowMs += 10_000;
             }
             // At once, and after 1, 3, 7, 15 minutes.
@@ -199,12 +199,12 @@ class ScheduledBackupsTest {
             Files.createDirectory(target);
             nowMs += EVERY_MS;
             cell.checkpoint(() -> null);
-            replica.look();
+            replica.startIfDue();
             assertEquals(6, replica.status().failures());
             assertEquals(1, log.containing("no checkpoint could be written").size());
             cell.checkpoint(this::checkpoint);
             nowMs += EVERY_MS;
-            replica.look();
+            replica.startIfDue();
             assertEquals(new BackupStatus(nowMs, 0, ""), replica.status());
             assertEquals(1, names().size());
         }
@@ -215,7 +215,7 @@ class ScheduledBackupsTest {
         Files.delete(target);
         Files.createFile(target);
         Started replica = new Started(1, 5);
-        replica.look();
+        replica.startIfDue();
         assertTrue(
                 replica.status().problem().contains("there is no directory"),
                 replica.status().problem());
@@ -225,7 +225,7 @@ class ScheduledBackupsTest {
     void theLeaderWarnsWhileBackupsFailOrHang() throws IOException {
         Files.delete(target);
         Started replica = new Started(1, 5);
-        replica.look();
+        replica.startIfDue();
         assertTrue(replica.scheduled.warning().contains("has failed"));
         leader = 2;
         assertEquals("", replica.scheduled.warning());
@@ -233,10 +233,10 @@ class ScheduledBackupsTest {
         leader = 1;
         Files.createDirectory(target);
         nowMs += EVERY_MS;
-        replica.look();
+        replica.startIfDue();
         nowMs += 2 * EVERY_MS;
         Runnable complete = cell.holdCheckpoints();
-        replica.look();
+        replica.startIfDue();
         assertEquals("", replica.scheduled.warning());
         nowMs += 2 * EVERY_MS;
         assertTrue(replica.scheduled.warning().contains("takes longer"));
@@ -249,7 +249,7 @@ class ScheduledBackupsTest {
         Files.createFile(target.resolve("test-1-20991231T235959Z.checkpoint"));
         cell.checkpoint(() -> null);
         Started replica = new Started(1, 5);
-        replica.look();
+        replica.startIfDue();
         assertEquals(0, replica.status().lastSuccessUnixMs());
     }
 

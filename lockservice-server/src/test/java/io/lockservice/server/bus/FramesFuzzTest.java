@@ -78,7 +78,7 @@ class FramesFuzzTest {
             assertArrayEquals(input, whole);
             while (passed.readableBytes() >= Integer.BYTES) {
                 int length = passed.readInt();
-                assertTrue(length > 0 && length <= FrameLimit.MOST_BYTES, () -> "a length of " + length);
+                assertTrue(length > 0 && length <= FrameLimit.MAX_BYTES, () -> "a length of " + length);
                 passed.skipBytes(Math.min(length, passed.readableBytes()));
             }
             connection.finishAndReleaseAll();

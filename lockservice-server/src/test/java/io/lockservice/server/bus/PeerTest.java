@@ -77,7 +77,7 @@ class PeerTest {
     @Test
     void aMessageLargerThanAnEnvelopeGoesAlone() {
         peer.send(new byte[1], Lane.BULK, null);
-        peer.send(new byte[SendQueue.MOST_ENVELOPE_BYTES + 1], Lane.BULK, null);
+        peer.send(new byte[SendQueue.MAX_ENVELOPE_BYTES + 1], Lane.BULK, null);
         peer.send(new byte[1], Lane.BULK, null);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         takeAll();

@@ -36,10 +36,10 @@ class StoppedPeerTest {
     private static final int MESSAGES_OF_A_TURN = 32;
     private static final int TURNS = 100;
     private static final int STILL_TURNS = 20;
-    private static final long MOST_HEAP_BYTES = 64L << 20;
+    private static final long MAX_HEAP_BYTES = 64L << 20;
 
     /** Up to two envelopes wait for the system, which has as much for itself. */
-    private static final long MOST_HANDED_BYTES = 5L * SendQueue.MOST_ENVELOPE_BYTES;
+    private static final long MAX_HANDED_BYTES = 5L * SendQueue.MAX_ENVELOPE_BYTES;
 
     /** Without the gate, 200 MB would be queued and use three times as much memory. */
     @Test
@@ -55,7 +55,7 @@ class StoppedPeerTest {
                 long window = config.settings().get(BUS_WINDOW_BYTES);
                 assertTrue(mostPending > window / 2, "the peer's buffers were never full: " + mostPending);
                 assertTrue(mostPending <= window + window / 64, "pending " + mostPending);
-                assertTrue(usedHeap() - heapBefore < MOST_HEAP_BYTES, "heap grew by " + (usedHeap() - heapBefore));
+                assertTrue(usedHeap() - heapBefore < MAX_HEAP_BYTES, "heap grew by " + (usedHeap() - heapBefore));
 
                 untilOn(bus, waiting -> {}, () -> peer(bus, 2).pendingBytes() == 0);
                 PeerStatus gone = peer(bus, 2);
@@ -82,7 +82,7 @@ class StoppedPeerTest {
                 flood(bus, TURNS / 5);
                 try (Socket unread = stopped.accept()) {
                     long handed = handedWhenFull(bus, unread);
-                    assertTrue(handed < MOST_HANDED_BYTES, "handed on: " + handed);
+                    assertTrue(handed < MAX_HANDED_BYTES, "handed on: " + handed);
                 }
             }
         }

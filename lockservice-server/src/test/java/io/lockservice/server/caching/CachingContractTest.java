@@ -21,10 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sentences of the contract about cached copies. */
 final class CachingContractTest extends CachingTest {
-    private static final int MOST_COPIES = 10_000;
+    private static final int MAX_COPIES = 10_000;
 
     /** In one transaction. */
-    private static final int MOST_OPERATIONS = 128;
+    private static final int MAX_OPERATIONS = 128;
 
     private static JsonObject cache(Object value) {
         return new JsonObject().put("cache", value);
@@ -175,7 +175,7 @@ final class CachingContractTest extends CachingTest {
         // "more than 10,000 copies of this session"; a list of children and the directory's own stat are two.
         String directory = unique("many");
         String session = caching();
-        List<String> made = directories(directory, MOST_COPIES / 2);
+        List<String> made = directories(directory, MAX_COPIES / 2);
         List<CompletableFuture<Answer>> underWay = new ArrayList<>();
         for (String each : made) {
             underWay.add(begin("GET", node(each) + "?children=true&cache=true", "", as(session)));
@@ -196,9 +196,9 @@ final class CachingContractTest extends CachingTest {
         send("PUT", node(above), "");
         List<String> made =
                 IntStream.range(0, count).mapToObj(i -> above + "/" + i).toList();
-        for (int from = 0; from < count; from += MOST_OPERATIONS) {
+        for (int from = 0; from < count; from += MAX_OPERATIONS) {
             JsonArray operations = new JsonArray();
-            made.subList(from, Math.min(count, from + MOST_OPERATIONS))
+            made.subList(from, Math.min(count, from + MAX_OPERATIONS))
                     .forEach(name ->
                             operations.add(new JsonObject().put("op", "mkdir").put("name", "/ls/local/" + name)));
             Answer done = send(

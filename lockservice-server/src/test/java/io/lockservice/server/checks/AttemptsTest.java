@@ -57,8 +57,8 @@ final class AttemptsTest {
         add("b", 1_000, 1, AT_ONCE);
         add("a", 1_000, 1, AT_ONCE);
         attempts.startSome();
-        assertEquals(Attempts.MOST_IN_A_TICK, started.size());
-        assertEquals(Attempts.MOST_IN_A_TICK / 2, Collections.frequency(started, "a"));
+        assertEquals(Attempts.MAX_IN_A_TICK, started.size());
+        assertEquals(Attempts.MAX_IN_A_TICK / 2, Collections.frequency(started, "a"));
     }
 
     @Test

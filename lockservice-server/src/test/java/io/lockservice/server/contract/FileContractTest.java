@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Section 4 of the contract: the content of files, compare-and-swap and ephemeral files. */
 final class FileContractTest extends ContractTest {
-    private static final int MOST_BYTES = 256 * 1024;
+    private static final int MAX_BYTES = 256 * 1024;
 
     private static String tag(JsonObject stat) {
         return '"' + Long.toString(stat.getLong("instance")) + '.' + stat.getLong("contentGeneration") + '"';
@@ -82,12 +82,12 @@ final class FileContractTest extends ContractTest {
         String file = unique("large");
         assertEquals(
                 201,
-                Waiting.result(calls.begin("PUT", file(file), new byte[MOST_BYTES]))
+                Waiting.result(calls.begin("PUT", file(file), new byte[MAX_BYTES]))
                         .status());
-        Answer refused = Waiting.result(calls.begin("PUT", file(file), new byte[MOST_BYTES + 1]));
+        Answer refused = Waiting.result(calls.begin("PUT", file(file), new byte[MAX_BYTES + 1]));
         assertEquals("413 content-too-large", refused.outcome());
-        assertEquals(MOST_BYTES, refused.json().getInteger("limit"));
-        assertEquals(MOST_BYTES, get(file(file)).body().length());
+        assertEquals(MAX_BYTES, refused.json().getInteger("limit"));
+        assertEquals(MAX_BYTES, get(file(file)).body().length());
     }
 
     @Test

@@ -43,7 +43,7 @@ class BoundedSpaceTest {
     private static final int ROUNDS = 300;
 
     /** The log since the older of two checkpoints is up to twice what triggers one. Prepared segments come on top. */
-    private static final long MOST_JOURNAL_BYTES = 2 * LOG_BYTES + 4 * SEGMENT_BYTES;
+    private static final long MAX_JOURNAL_BYTES = 2 * LOG_BYTES + 4 * SEGMENT_BYTES;
 
     @Test
     void theSpaceOnDiskIsBounded(@TempDir Path directory) throws Exception {
@@ -65,8 +65,7 @@ class BoundedSpaceTest {
                 if (round % 10 == 9) {
                     // A checkpoint is written in parallel to the load, and may take a while to catch up.
                     Waiting.until(
-                            "the log is dropped",
-                            () -> bytes(data.resolve("journal")) <= MOST_JOURNAL_BYTES + behind());
+                            "the log is dropped", () -> bytes(data.resolve("journal")) <= MAX_JOURNAL_BYTES + behind());
                 }
             }
             assertEquals(List.of(), cell.failures());

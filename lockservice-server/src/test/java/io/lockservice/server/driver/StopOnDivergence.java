@@ -5,7 +5,7 @@ import io.lockservice.log.Configuration;
 /** Stops a replica whose state differs. */
 public final class StopOnDivergence implements DivergenceHandler {
     @Override
-    public boolean goesOn(Configuration cell, long slot, String reason) {
+    public boolean keepsRunning(Configuration cell, long slot, String reason) {
         return false;
     }
 

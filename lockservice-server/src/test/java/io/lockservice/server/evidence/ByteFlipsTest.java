@@ -34,7 +34,7 @@ final class ByteFlipsTest {
     private static final String FLIP_IN = System.getProperty("evidence.flipIn", "all");
     private static final long SEED = Long.getLong("evidence.seed", 1);
     /** Number of failed starts after which an operator would have to help. */
-    private static final int MOST_STARTS = 5;
+    private static final int MAX_STARTS = 5;
 
     @Test
     void neverAWrongAnswerAndAlwaysWholeAgain(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
@@ -142,7 +142,7 @@ final class ByteFlipsTest {
 
         /** Restarts the replica whenever it exits, as a supervisor does, until it has recovered. */
         private boolean startUntilWhole(int id) {
-            for (int starts = 0; starts < MOST_STARTS; starts++) {
+            for (int starts = 0; starts < MAX_STARTS; starts++) {
                 cell.start(id);
                 try {
                     Waiting.until(

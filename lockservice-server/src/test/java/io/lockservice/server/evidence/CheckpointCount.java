@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Counts the checkpoints that existed at any call of {@link #look}, and those that came from a peer. */
+/** Counts the checkpoints that existed at any call of {@link #sample}, and those that came from a peer. */
 final class CheckpointCount {
     private final CellProcesses cell;
     private final Set<String> seen = new TreeSet<>();
@@ -19,16 +19,16 @@ final class CheckpointCount {
     }
 
     /** Counts the checkpoints that exist now. */
-    void look() {
+    void sample() {
         for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
             Path directory = cell.data(id).resolve("checkpoints");
             if (Files.isDirectory(directory)) {
-                look(id, directory);
+                sample(id, directory);
             }
         }
     }
 
-    private void look(int id, Path directory) {
+    private void sample(int id, Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             files.map(each -> String.valueOf(each.getFileName()))
                     .filter(each -> each.matches("checkpoint-\\d+"))

@@ -130,7 +130,7 @@ final class KillRoundsTest {
                 // This also checks the derived state, under load.
                 cell.awaitAllCaughtUp();
             }
-            checkpoints.look();
+            checkpoints.sample();
         }
 
         /** Waits until the other replicas have deleted every segment that {@code absent} could continue with. */
@@ -155,7 +155,7 @@ final class KillRoundsTest {
                     assertTrue(answer.status() < 300, answer::text);
                 }
                 load.awaitMore(10);
-                checkpoints.look();
+                checkpoints.sample();
             }
         }
 

@@ -143,7 +143,7 @@ public final class LogGrowth {
     }
 
     private void sample() throws IOException {
-        checkpoints.look();
+        checkpoints.sample();
         for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
             Path data = cell.data(id);
             long journal = sizeOf(data.resolve("journal"), false);

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AnyValue {
     private static final int ROUNDS = 50;
-    private static final int MOST_DEPTH = 8;
+    private static final int MAX_DEPTH = 8;
     private static final List<String> TEXTS = List.of("", "a", "lock-held", "/ls/paris/a", "é", "😀 x", "two\nlines");
     private static final List<Long> NUMBERS = List.of(-1L, 0L, 1L, 7L, 300L, Long.MAX_VALUE, Long.MIN_VALUE);
 
@@ -114,7 +114,7 @@ final class AnyValue {
     }
 
     private @Nullable Object field(AnnotatedType declared, int depth) {
-        if (declared.isAnnotationPresent(Nullable.class) && (depth > MOST_DEPTH || random.nextBoolean())) {
+        if (declared.isAnnotationPresent(Nullable.class) && (depth > MAX_DEPTH || random.nextBoolean())) {
             return null;
         }
         Type type = declared.getType();
@@ -127,7 +127,7 @@ final class AnyValue {
         }
         AnnotatedType element = ((AnnotatedParameterizedType) declared).getAnnotatedActualTypeArguments()[0];
         List<Object> list = new ArrayList<>();
-        for (int left = depth > MOST_DEPTH ? 0 : random.nextInt(4); left > 0; left--) {
+        for (int left = depth > MAX_DEPTH ? 0 : random.nextInt(4); left > 0; left--) {
             list.add(field(element, depth));
         }
         return list;

@@ -22,11 +22,11 @@ public final class Fuzz {
     private static final long FIRST_SEED = Long.getLong("fuzz.seed", 0);
 
     /** Tests that take long for an input ask for few. */
-    private static final int MOST_TIMES = 200;
+    private static final int MAX_TIMES = 200;
 
-    private static final long MOST_NANOS = 1_000_000_000;
-    private static final long MOST_BYTES = 1 << 20;
-    private static final int MOST_BYTES_PER_BYTE = 1_000;
+    private static final long MAX_NANOS = 1_000_000_000;
+    private static final long MAX_BYTES = 1 << 20;
+    private static final int MAX_BYTES_PER_BYTE = 1_000;
 
     /** The first run of a piece of code also loads classes, so only the best run counts. */
     private static final int RUNS = 4;
@@ -67,7 +67,7 @@ public final class Fuzz {
             @Nullable Throwable refused = fuzz.parse(example, "this example is valid");
             assertNull(refused, () -> "an example is refused: " + text(example));
         }
-        int count = INPUTS > 0 ? Math.min(INPUTS, MOST_TIMES * inputs) : Math.max(1, inputs * PERCENT / 100);
+        int count = INPUTS > 0 ? Math.min(INPUTS, MAX_TIMES * inputs) : Math.max(1, inputs * PERCENT / 100);
         int accepted = 0;
         for (long seed = FIRST_SEED; seed < FIRST_SEED + count; seed++) {
             byte[] input = Mutation.of(examples, new SplittableRandom(seed));
@@ -80,9 +80,9 @@ public final class Fuzz {
     private @Nullable Throwable parse(byte[] input, String hint) {
         long nanos = Long.MAX_VALUE;
         long bytes = Long.MAX_VALUE;
-        long mostBytes = MOST_BYTES + (long) MOST_BYTES_PER_BYTE * input.length;
+        long mostBytes = MAX_BYTES + (long) MAX_BYTES_PER_BYTE * input.length;
         @Nullable Throwable thrown = null;
-        for (int run = 0; run < RUNS && (nanos > MOST_NANOS || bytes > mostBytes); run++) {
+        for (int run = 0; run < RUNS && (nanos > MAX_NANOS || bytes > mostBytes); run++) {
             long bytesBefore = THREADS.getCurrentThreadAllocatedBytes();
             long nanosBefore = THREADS.getCurrentThreadCpuTime();
             thrown = thrownBy(input);
@@ -92,7 +92,7 @@ public final class Fuzz {
                 throw new AssertionError(thrown + "\n" + hint + "\nThe input is " + text(input), thrown);
             }
         }
-        if (nanos > MOST_NANOS || bytes > mostBytes) {
+        if (nanos > MAX_NANOS || bytes > mostBytes) {
             throw new AssertionError(
                     nanos / 1_000_000 + " ms of CPU time and " + bytes + " bytes of memory for an input of "
                             + input.length + " bytes\n" + hint + "\nThe input is " + text(input));

@@ -8,8 +8,8 @@ import java.util.SplittableRandom;
 
 /** Turns valid inputs into almost valid ones. Stateless. */
 final class Mutation {
-    private static final int MOST_BYTES = 1 << 16;
-    private static final int MOST_CHANGES = 4;
+    private static final int MAX_BYTES = 1 << 16;
+    private static final int MAX_CHANGES = 4;
 
     /** Pieces that parsers have trouble with. Each character stands for one byte. */
     private static final List<String> PIECES = List.of(
@@ -72,7 +72,7 @@ final class Mutation {
     /** One of {@code examples} with one to four changes. The same numbers from {@code random} give the same input. */
     static byte[] of(List<byte[]> examples, SplittableRandom random) {
         byte[] input = any(examples, random);
-        for (int changes = random.nextInt(MOST_CHANGES); changes >= 0; changes--) {
+        for (int changes = random.nextInt(MAX_CHANGES); changes >= 0; changes--) {
             input = change(input, examples, random);
         }
         return input;
@@ -139,7 +139,7 @@ final class Mutation {
     private static byte[] replaced(byte[] input, int from, int to, byte[] by, int times) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(input, 0, from);
-        int mostBefore = MOST_BYTES - (input.length - to) - by.length;
+        int mostBefore = MAX_BYTES - (input.length - to) - by.length;
         for (int left = times; left > 0 && out.size() <= mostBefore; left--) {
             out.writeBytes(by);
         }

@@ -37,7 +37,7 @@ final class RestoredCellTest {
             cell.startAll();
             cell.awaitCell(RestoredCellTest::allVote);
             backUp(cell, client, backup);
-            Lost lost = goOn(client);
+            Lost lost = writeAfterBackup(client);
 
             for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
                 stop(cell, id);
@@ -113,7 +113,7 @@ final class RestoredCellTest {
         download(cell, 2, backup);
     }
 
-    private static Lost goOn(RetryingClient client) throws Exception {
+    private static Lost writeAfterBackup(RetryingClient client) throws Exception {
         JsonNode first = lock(client);
         release(client, first);
         JsonNode last = lock(client);

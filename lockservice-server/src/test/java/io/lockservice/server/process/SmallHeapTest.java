@@ -25,20 +25,20 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(value = 1, unit = TimeUnit.HOURS) // The work is counted, and each request has its own limit.
 final class SmallHeapTest {
-    private static final String LEAST_HEAP = "-Xmx256m";
+    private static final String MIN_HEAP = "-Xmx256m";
     private static final byte[] CONTENT = new byte[250_000];
     private static final Pattern FETCHED = Pattern.compile("(?m)^lockservice_checkpoint_fetched_total\\S* [1-9]");
 
     @Test
     void aFullReplicaServesAndStartsAgainAndSaysIfItsHeapIsTooSmall(@TempDir Path directory) throws Exception {
-        try (CellProcesses cell = new CellProcesses(directory, LEAST_HEAP)) {
+        try (CellProcesses cell = new CellProcesses(directory, MIN_HEAP)) {
             RetryingClient client = startAlone(cell);
             assertEquals(507, writeUntilRefused(client, CONTENT), cell.log(1));
             assertEquals(204, ask(client, "DELETE", 0, new byte[0]));
             assertTrue(cell.log(1).contains("WARNING"), "the operator is told before");
             cell.kill(1);
         }
-        try (CellProcesses cell = new CellProcesses(directory, LEAST_HEAP)) {
+        try (CellProcesses cell = new CellProcesses(directory, MIN_HEAP)) {
             assertEquals(200, ask(startAlone(cell), "GET", 1, new byte[0]));
             assertFalse(cell.log(1).contains("start this replica with -Xmx"), cell.log(1));
             cell.kill(1);
@@ -54,7 +54,7 @@ final class SmallHeapTest {
     @Test
     void aReplicaThatIsFullOfLargeFilesWritesAndReadsACheckpoint(@TempDir Path directory) throws Exception {
         try (CellProcesses cell =
-                new CellProcesses(directory, LEAST_HEAP, "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError")) {
+                new CellProcesses(directory, MIN_HEAP, "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError")) {
             cell.members(1);
             cell.configure("files: {maxContentBytes: 2000000}\nhttp: {maxBodyBytes: 4000000}");
             // An older release founds the cell, so that the cell may go back to it with the checkpoint.
@@ -94,7 +94,7 @@ final class SmallHeapTest {
 
     @Test
     void eachKindOfDataFillsAReplicaThatThenRecovers(@TempDir Path directory) throws Exception {
-        try (CellProcesses cell = new CellProcesses(directory, LEAST_HEAP, "-XX:+ExitOnOutOfMemoryError")) {
+        try (CellProcesses cell = new CellProcesses(directory, MIN_HEAP, "-XX:+ExitOnOutOfMemoryError")) {
             startAlone(cell);
             CarelessClients clients = new CarelessClients(cell, 1);
             clients.metadata();
@@ -108,7 +108,7 @@ final class SmallHeapTest {
 
     @Test
     void aFullCellSurvivesAllCarelessClientsAtOnceWhileAMemberCatchesUp(@TempDir Path directory) throws Exception {
-        try (CellProcesses cell = new CellProcesses(directory, LEAST_HEAP, "-XX:+ExitOnOutOfMemoryError")) {
+        try (CellProcesses cell = new CellProcesses(directory, MIN_HEAP, "-XX:+ExitOnOutOfMemoryError")) {
             // So the others soon delete the log that the dead member lacks.
             cell.configure("checkpoint: {logBytes: 33554432, logPercent: 0}");
             cell.configure("journal: {segmentBytes: 16777216}");

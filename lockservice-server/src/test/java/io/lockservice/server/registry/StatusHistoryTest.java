@@ -43,7 +43,7 @@ final class StatusHistoryTest {
         List<String> lines = new ArrayList<>();
         StatusLog log = new StatusLog(tasks::add, lines::add, 1_000);
         log.changed(SERVICE.child("old"), at(999), Status.DOWN);
-        for (int i = 0; i < StatusLog.MOST_WAITING + 3; i++) {
+        for (int i = 0; i < StatusLog.MAX_WAITING + 3; i++) {
             log.changed(SERVICE.child("a"), at(1_000), Status.DRAINING);
         }
         tasks.forEach(Runnable::run);
@@ -51,6 +51,6 @@ final class StatusHistoryTest {
         assertEquals("instance web/a is draining; check at 1970-01-01T00:00:01Z: down (it failed)", lines.get(0));
         assertEquals(
                 List.of("3 more changes of instances came too fast for the log"),
-                lines.subList(StatusLog.MOST_WAITING, lines.size()));
+                lines.subList(StatusLog.MAX_WAITING, lines.size()));
     }
 }

@@ -122,7 +122,7 @@ final class FetchedKeysTest {
     @Test
     void waitersAreLimitedAndShareFetchesThatKeepTheirPause() {
         var waiters =
-                Stream.generate(keys::fetchSoon).limit(FetchedKeys.MOST_WAITERS).toList();
+                Stream.generate(keys::fetchSoon).limit(FetchedKeys.MAX_WAITERS).toList();
         assertFalse(keys.fetchSoon().getNow(true));
         long startNanos = System.nanoTime();
         keys.start(directory.resolve("stored"));

@@ -73,26 +73,26 @@ class DiskWatchTest {
         }
     }
 
-    private void look(long freeBytes) {
+    private void checkFreeSpace(long freeBytes) {
         disk.freeBytes = freeBytes;
-        watch.look();
+        watch.checkFreeSpace();
     }
 
     @Test
     void aMissingReserveCostsThePastOnlyIfItCannotBeMade() {
         disk.fitsReserve = false;
-        watch.look();
+        watch.checkFreeSpace();
         assertEquals(8_900, disk.spareForPast);
 
-        watch.look();
+        watch.checkFreeSpace();
         assertTrue(disk.spareForPast < 0);
     }
 
     @Test
     void createsTheReserveAndReportsNothingIfThereIsEnoughSpace() {
-        watch.look();
+        watch.checkFreeSpace();
         assertEquals(9_900, disk.freeBytes);
-        watch.look();
+        watch.checkFreeSpace();
         assertEquals(9_900, disk.freeBytes);
         assertEquals(List.of(), told);
     }
@@ -100,57 +100,57 @@ class DiskWatchTest {
     @Test
     void hasNoSpareRoomIfAnEarlyCheckpointCouldMakeTheDiskNearlyFull() {
         disk.checkpointBytes = 2_000;
-        watch.look();
-        look(7_000);
+        watch.checkFreeSpace();
+        checkFreeSpace(7_000);
         assertEquals(List.of(), spare);
-        look(6_999);
-        look(3_000);
+        checkFreeSpace(6_999);
+        checkFreeSpace(3_000);
         assertEquals(List.of(false), spare);
-        look(7_000);
+        checkFreeSpace(7_000);
         assertEquals(List.of(false, true), spare);
         assertEquals(List.of(), told);
     }
 
     @Test
     void reportsLowSpaceUntilThereIsClearlyEnough() {
-        watch.look();
-        look(1_000);
+        watch.checkFreeSpace();
+        checkFreeSpace(1_000);
         assertEquals(List.of(), told);
-        look(999);
-        look(1_249);
+        checkFreeSpace(999);
+        checkFreeSpace(1_249);
         assertEquals(List.of(DiskSpace.LOW), told);
-        look(1_250);
+        checkFreeSpace(1_250);
         assertEquals(List.of(DiskSpace.LOW, DiskSpace.ENOUGH), told);
     }
 
     @Test
     void createsTheReserveOnlyIfEnoughSpaceRemains() {
-        look(1_099);
+        checkFreeSpace(1_099);
         assertEquals(List.of(DiskSpace.LOW), told);
         assertEquals(1_099, disk.freeBytes);
-        look(1_350);
+        checkFreeSpace(1_350);
         assertEquals(List.of(DiskSpace.LOW, DiskSpace.ENOUGH), told);
         assertEquals(1_250, disk.freeBytes);
     }
 
     @Test
     void keepsSpaceForTheNextCheckpoint() {
-        watch.look();
+        watch.checkFreeSpace();
         disk.checkpointBytes = 5_000;
-        look(5_999);
+        checkFreeSpace(5_999);
         assertEquals(List.of(DiskSpace.LOW), told);
-        look(7_500);
+        checkFreeSpace(7_500);
         disk.unfinishedBytes = 4_000;
-        look(2_000);
+        checkFreeSpace(2_000);
         assertEquals(List.of(DiskSpace.LOW, DiskSpace.ENOUGH), told);
     }
 
     @Test
     void reportsNoSpaceWhileTheJournalWaits() {
         disk.waiting = true;
-        watch.look();
+        watch.checkFreeSpace();
         disk.waiting = false;
-        watch.look();
+        watch.checkFreeSpace();
         assertEquals(List.of(DiskSpace.NONE, DiskSpace.ENOUGH), told);
     }
 
@@ -158,13 +158,13 @@ class DiskWatchTest {
     @Test
     void reportsLowSpaceIfTheReserveCannotBeCreated() {
         disk.fitsReserve = false;
-        watch.look();
+        watch.checkFreeSpace();
         assertEquals(List.of(DiskSpace.LOW), told);
         disk.fitsReserve = true;
-        watch.look();
+        watch.checkFreeSpace();
         assertEquals(1, disk.tries, "attempts are rare, because each may write the whole file");
         for (int i = 0; i < 100 && !disk.reserve; i++) {
-            watch.look();
+            watch.checkFreeSpace();
         }
         assertEquals(List.of(DiskSpace.LOW, DiskSpace.ENOUGH), told);
     }
@@ -172,7 +172,7 @@ class DiskWatchTest {
     @Test
     void keepsItsLastReportIfTheFreeSpaceCannotBeRead() {
         disk.broken = true;
-        watch.look();
+        watch.checkFreeSpace();
         assertEquals(List.of(), told);
     }
 }

@@ -234,10 +234,10 @@ class HttpsPortTest {
     @Test
     void newConnectionsUseNewFiles() throws Exception {
         BigInteger before = servedCertificate();
-        look();
+        refreshIfChanged();
         assertEquals(before, servedCertificate());
         authority.replicas(directory, true, 1);
-        look();
+        refreshIfChanged();
         assertNotEquals(before, servedCertificate());
         assertEquals("you are operator", ask(authority.sign("operator")));
     }
@@ -252,16 +252,16 @@ class HttpsPortTest {
         String newKey = Files.readString(key);
         try (LogLines log = new LogLines(ReplicaTls.class.getName())) {
             Files.writeString(key, oldKey);
-            look();
+            refreshIfChanged();
             assertEquals(List.of(), log.containing("cannot be used"));
-            look();
-            look();
+            refreshIfChanged();
+            refreshIfChanged();
             assertEquals(1, log.containing("tls.key: is not the key of").size());
             Files.delete(key);
-            look();
+            refreshIfChanged();
             assertEquals(before, servedCertificate());
             Files.writeString(key, newKey);
-            look();
+            refreshIfChanged();
             assertNotEquals(before, servedCertificate());
             assertEquals(1, log.containing("cannot be used").size());
         }
@@ -283,8 +283,8 @@ class HttpsPortTest {
         assertEquals("you are null", reply);
     }
 
-    private void look() {
-        Objects.requireNonNull(tls).look();
+    private void refreshIfChanged() {
+        Objects.requireNonNull(tls).refreshIfChanged();
     }
 
     private BigInteger servedCertificate() throws Exception {

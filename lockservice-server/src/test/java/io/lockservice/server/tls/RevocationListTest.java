@@ -65,7 +65,7 @@ class RevocationListTest {
         ReplicaTls tls = ReplicaTls.open(files, 1);
         Files.delete(files.of(1).key());
         Path list = Files.move(billing.write(directory, "billing"), directory.resolve("withdrawn.txt"));
-        tls.look();
+        tls.refreshIfChanged();
         assertTrue(tls.isRevoked(billing.chain()));
         for (String mistake : List.of("shop\n", "")) {
             Files.writeString(list, mistake);
@@ -76,7 +76,7 @@ class RevocationListTest {
         assertThrows(ConfigException.class, tls::reload);
         assertTrue(tls.isRevoked(billing.chain()));
         Files.writeString(list, "# nobody\n");
-        tls.look();
+        tls.refreshIfChanged();
         assertFalse(tls.isRevoked(billing.chain()));
     }
 

@@ -224,7 +224,7 @@ final class ClientChannel implements Wire.Listener {
         outbox = opened;
         // Leave room for a whole message in the window, or both sides could wait for each other.
         creditAtBytes = Math.min(hello.windowBytes() / CREDIT_SHARE, hello.windowBytes() - MAX_MESSAGE_BYTES);
-        look();
+        checkActivity();
         exchanges.forEach((id, exchange) -> {
             exchange.queued(loop.nanoTime());
             if (exchange.messages().isKeepAlive()) {
@@ -317,7 +317,7 @@ final class ClientChannel implements Wire.Listener {
     }
 
     /** Checks regularly whether the channel is still in use, and whether the replica still answers. */
-    private void look() {
+    private void checkActivity() {
         long nowNanos = loop.nanoTime();
         if (exchanges.isEmpty() && nowNanos - usedNanos >= IDLE_NANOS) {
             end("was not used for 30 s", false);
@@ -326,7 +326,7 @@ final class ClientChannel implements Wire.Listener {
         if (!exchanges.isEmpty() && isSilent()) {
             doubt();
         }
-        forgetLook = loop.later(settings.attemptTimeoutMs(), this::look);
+        forgetLook = loop.later(settings.attemptTimeoutMs(), this::checkActivity);
     }
 
     private boolean isSilent() {

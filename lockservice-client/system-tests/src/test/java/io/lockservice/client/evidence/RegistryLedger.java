@@ -39,7 +39,7 @@ final class RegistryLedger {
     private static final long DNS_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** A replica that is ready again gives DNS answers only after such a look, which has this timeout. */
-    private static final long DNS_LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long DNS_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** One registration of an instance, from its beginning to its end. */
     static final class Entry {
@@ -237,7 +237,7 @@ final class RegistryLedger {
         if (pauses.applyAsLong(seen.sentNanos() - TimeUnit.SECONDS.toNanos(2), seen.answeredNanos()) > UNSEATED_NANOS) {
             return true;
         }
-        long lateNanos = DNS_TIMER_NANOS + (seen.view().kind() == Observation.Kind.DNS ? DNS_LOOK_NANOS : 0);
+        long lateNanos = DNS_TIMER_NANOS + (seen.view().kind() == Observation.Kind.DNS ? DNS_POLL_INTERVAL_NANOS : 0);
         for (Absence absence : absences) {
             boolean asked = absence.replica == seen.view().replica();
             long knownNanos = maxStaleNanos - HEARD_NANOS;

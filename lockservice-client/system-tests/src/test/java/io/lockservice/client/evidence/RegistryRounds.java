@@ -25,7 +25,7 @@ final class RegistryRounds {
     static final long MAX_STALE_MS = 2_000;
     private static final long MEMORY_NANOS = ms(60_000);
 
-    private static final int MOST_WRONG = 20;
+    private static final int MAX_WRONG = 20;
 
     private final CellProcesses cell;
     private final RegistryLedger ledger;
@@ -327,7 +327,7 @@ final class RegistryRounds {
         wrong.addAll(programs.complaints());
         if (!wrong.isEmpty()) {
             throw new AssertionError(wrong.size() + " answers are wrong, the first of them:\n"
-                    + String.join("\n", wrong.subList(0, Math.min(MOST_WRONG, wrong.size()))));
+                    + String.join("\n", wrong.subList(0, Math.min(MAX_WRONG, wrong.size()))));
         }
         ledger.forgetBefore(happened.nanos() - MEMORY_NANOS);
     }

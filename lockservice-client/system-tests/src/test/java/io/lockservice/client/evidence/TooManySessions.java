@@ -86,7 +86,7 @@ public final class TooManySessions {
     }
 
     private boolean run(int sessions, int seconds) throws Exception {
-        long epoch = look("start").epoch();
+        long epoch = sample("start").epoch();
         boolean isSound = silentSessionsEndOnTime(Math.min(sessions, SILENT));
         offer(sessions, clients);
         Seen seen = watch("offered", seconds);
@@ -184,12 +184,12 @@ public final class TooManySessions {
         Seen seen;
         do {
             TimeUnit.SECONDS.sleep(STEP_SECONDS);
-            seen = look(phase);
+            seen = sample(phase);
         } while (System.nanoTime() - endNanos < 0);
         return seen;
     }
 
-    private Seen look(String phase) {
+    private Seen sample(String phase) {
         long askedNanos = System.nanoTime();
         JsonNode state = state();
         long answerMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNanos);

@@ -1,6 +1,5 @@
 package io.lockservice.client.languages;
 
-import java.net.Socket;
 import static io.lockservice.process.Capability.LINUX;
 import static io.lockservice.process.Waiting.until;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -305,7 +305,7 @@ class LifecycleTest {
         Map<Actor, Cast> casts = new ConcurrentHashMap<>();
         each(actor -> {
             casts.put(actor, new Cast(new ArrayList<>(), actor.holder("holder"), actor.leader("leader", false)));
-            for (int i = 0; i <= OperatedCell.MOST_WAITERS; i++) {
+            for (int i = 0; i <= OperatedCell.MAX_WAITERS; i++) {
                 cell.rival(actor.name("waiter"));
             }
         });

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /** A cell of one replica with small quotas, and what an operator or a rival program can do to it. */
 final class OperatedCell implements AutoCloseable {
-    static final int MOST_WAITERS = 12;
+    static final int MAX_WAITERS = 12;
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -37,7 +37,7 @@ final class OperatedCell implements AutoCloseable {
         replica = new CellProcesses(directory, "-XX:+UseSerialGC");
         configureHiddenReplica(replica);
         replica.configure(
-                "quotas: {principalSessions: 120, directoryContentBytes: 1000, lockWaiters: " + MOST_WAITERS + "}");
+                "quotas: {principalSessions: 120, directoryContentBytes: 1000, lockWaiters: " + MAX_WAITERS + "}");
         replica.configure("checks: {allowedNetworks: [127.0.0.0/8]}");
         start();
     }

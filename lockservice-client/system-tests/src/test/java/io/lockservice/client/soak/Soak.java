@@ -14,10 +14,10 @@ import java.util.List;
  * @param pace the time from one round of a client to its next
  */
 record Soak(Duration duration, Duration pace) {
-    private static final int LEAST_SAMPLES = 12;
-    private static final int MOST_SAMPLES = 144;
+    private static final int MIN_SAMPLES = 12;
+    private static final int MAX_SAMPLES = 144;
     private static final int SAMPLE_SECONDS = 30;
-    private static final int MOST_MAINTENANCE_SECONDS = 120;
+    private static final int MAX_MAINTENANCE_SECONDS = 120;
 
     /** Uses a cell that is ready. Keeps {@code samples.csv} and {@code soak.svg} in its directory up to date. */
     void run(SoakCell cell) throws Exception {
@@ -37,10 +37,10 @@ record Soak(Duration duration, Duration pace) {
             workloads.start("visitors", pace, visitors::visit);
             workloads.start(
                     "maintenance",
-                    Duration.ofSeconds(Math.min(MOST_MAINTENANCE_SECONDS, duration.toSeconds() / 3)),
+                    Duration.ofSeconds(Math.min(MAX_MAINTENANCE_SECONDS, duration.toSeconds() / 3)),
                     maintenance::run);
 
-            long count = Math.max(LEAST_SAMPLES, Math.min(MOST_SAMPLES, duration.toSeconds() / SAMPLE_SECONDS));
+            long count = Math.max(MIN_SAMPLES, Math.min(MAX_SAMPLES, duration.toSeconds() / SAMPLE_SECONDS));
             for (int i = 1; i <= count; i++) {
                 workloads.runUntil(startNanos + duration.toNanos() / count * i);
                 long second = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();

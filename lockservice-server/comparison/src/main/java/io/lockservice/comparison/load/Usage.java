@@ -35,7 +35,7 @@ public record Usage(
 
     private static final double QUIET_CORES = 0.2;
     private static final Duration LOOK = Duration.ofMillis(250);
-    private static final int MOST_LOOKS = 20;
+    private static final int MAX_LOOKS = 20;
 
     /** The columns of busy time in {@link #MACHINE}: user, nice, system, irq, softirq, steal. */
     private static final int[] BUSY = {1, 2, 3, 6, 7, 8};
@@ -62,7 +62,7 @@ public record Usage(
      * compiling, would otherwise slow down the system that is measured next.
      */
     public static void awaitQuiet(Cluster cluster) throws InterruptedException {
-        for (int look = 0; look < MOST_LOOKS; look++) {
+        for (int look = 0; look < MAX_LOOKS; look++) {
             double before = seconds(cluster.cpu()) + ofThisProcess();
             Thread.sleep(LOOK.toMillis());
             if (seconds(cluster.cpu()) + ofThisProcess() - before < QUIET_CORES * seconds(LOOK)) {

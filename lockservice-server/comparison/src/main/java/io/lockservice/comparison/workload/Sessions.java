@@ -15,7 +15,7 @@ record Sessions(Duration lease) {
     /** For numbers of sessions whose keep-alives would otherwise overload a small machine. */
     static final Sessions LONG = new Sessions(Duration.ofSeconds(30));
 
-    private static final long LEAST_SECONDS = 20;
+    private static final long MIN_SECONDS = 20;
     private static final double BYTES_PER_KIB = 1024;
 
     Map<Figure, Double> measure(Site site, int sessions) throws Exception {
@@ -25,7 +25,7 @@ record Sessions(Duration lease) {
         try (SessionGroup group = site.deployment().openSessions(sessions, lease)) {
             Usage before = Usage.now(site.cluster());
             // A session that is not renewed only shows after its lease.
-            TimeUnit.SECONDS.sleep(Math.max(LEAST_SECONDS, lease.toSeconds()));
+            TimeUnit.SECONDS.sleep(Math.max(MIN_SECONDS, lease.toSeconds()));
             Usage used = Usage.now(site.cluster()).since(before);
             if (group.lost() > 0) {
                 throw new IllegalStateException(group.lost() + " sessions were lost");

@@ -8,7 +8,7 @@ import io.lockservice.comparison.turn.Turns;
 /** One system's running servers, and its place among the systems that take turns. */
 public record Stage(Cluster cluster, Settings settings, Journal journal, Turns turns) {
     private static final double WARM_PERCENT = 6;
-    private static final int LEAST_PASSES = 3;
+    private static final int MIN_PASSES = 3;
 
     /** Work that may fail. */
     public interface Work {
@@ -23,7 +23,7 @@ public record Stage(Cluster cluster, Settings settings, Journal journal, Turns t
             pass.run();
             double percent = Usage.now(cluster).since(before).compilingPercent();
             journal.say("warm-up " + number + ": the compilers took " + Math.round(percent) + " %");
-            if (number >= LEAST_PASSES && percent < WARM_PERCENT) {
+            if (number >= MIN_PASSES && percent < WARM_PERCENT) {
                 return;
             }
         }

@@ -147,9 +147,9 @@ final class Channel implements WebSocketConnection.Listener, Drainable {
         IncomingBody body = arriving.isEmpty() ? null : arriving.get(part.id());
         if (body == null && !inFlight.containsKey(part.id())) {
             begin(part, bytes);
-        } else if (body != null && (part.goesOn() || part.method() == null)) {
+        } else if (body != null && (part.isContinuation() || part.method() == null)) {
             take(bytes);
-            goOn(body, part);
+            appendBodyPart(body, part);
         } else {
             throw new ProblemException(
                     ProblemCode.BAD_REQUEST, "request " + part.id() + " is still in progress; use each id once");
@@ -274,8 +274,8 @@ final class Channel implements WebSocketConnection.Listener, Drainable {
         return body;
     }
 
-    private void goOn(IncomingBody body, Message.Part part) {
-        if (!part.goesOn()) {
+    private void appendBodyPart(IncomingBody body, Message.Part part) {
+        if (!part.isContinuation()) {
             Problem problem = part.problem();
             body.refuse(
                     problem == null

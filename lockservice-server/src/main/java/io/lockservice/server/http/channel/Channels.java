@@ -20,7 +20,7 @@ public final class Channels {
     private static final System.Logger LOG = System.getLogger(Channels.class.getName());
 
     private static final int SESSIONS_AT_ONCE = 50;
-    private static final int SESSIONS_AT_MOST = 2_000;
+    private static final int MAX_SESSIONS = 2_000;
 
     private final ChannelSettings settings;
     private final long bodyTimeoutMs;
@@ -53,8 +53,7 @@ public final class Channels {
         this.server = server;
         this.routes = routes;
 
-        this.sessionTurns =
-                new LoopThrottler(SESSIONS_AT_ONCE, SESSIONS_AT_MOST, LoopThrottler::afterSockets, nanoClock);
+        this.sessionTurns = new LoopThrottler(SESSIONS_AT_ONCE, MAX_SESSIONS, LoopThrottler::afterSockets, nanoClock);
         this.metrics = metrics;
         this.nanoClock = nanoClock;
     }

@@ -84,7 +84,7 @@ sealed interface Message {
         }
 
         /** Whether the message only continues a body. */
-        boolean goesOn() {
+        boolean isContinuation() {
             return method == null && path == null && headers.isEmpty() && problem == null;
         }
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes locks, holders and grants as JSON. Each method adds fields to the current object. */
 public final class LockJson {
     /** Only this many holders and waiters of a lock show their origin, because the limit of a reply does not count it. */
-    public static final int MOST_ORIGINS = 1_000;
+    public static final int MAX_ORIGINS = 1_000;
 
     private LockJson() {}
 
@@ -82,7 +82,7 @@ public final class LockJson {
         for (int i = 0; i < all.size(); i++) {
             json.writeStartObject();
             each.fields(json, all.get(i));
-            SessionOrigin origin = i < MOST_ORIGINS ? originOf.apply(all.get(i)) : null;
+            SessionOrigin origin = i < MAX_ORIGINS ? originOf.apply(all.get(i)) : null;
             if (origin != null && origin.address() != null) {
                 json.writeStringField("host", origin.host());
                 json.writeStringField("address", origin.address());

@@ -34,7 +34,7 @@ public final class LeasedWrite {
     public static final long MAX_LEASE_MS = 86_400_000;
 
     /** A session can end just when a retry joins it, because the first attempt has hung up. The retry then opens another. */
-    private static final int MOST_TRIES = 3;
+    private static final int MAX_TRIES = 3;
 
     private static final Problem UNCONFIRMED = new Problem(
             ProblemCode.TIMED_OUT, "the leader has not confirmed the lease in time; send the same request again");
@@ -115,7 +115,7 @@ public final class LeasedWrite {
                     }
                     Runnable lost = () -> exchange.fail(answer, Problem.sessionExpired(session), request);
                     renew(session, (kept, lease) -> done.accept(answer, lease), lost);
-                } else if (failed.problem().code() == ProblemCode.SESSION_EXPIRED && tries < MOST_TRIES) {
+                } else if (failed.problem().code() == ProblemCode.SESSION_EXPIRED && tries < MAX_TRIES) {
                     run(write, done);
                 } else {
                     endIfUnused(session, failed.problem(), () -> exchange.fail(answer, failed.problem(), request));
@@ -133,7 +133,7 @@ public final class LeasedWrite {
                 long leftMs = sentMs + Math.max(0, kept.waitedMs()) + kept.remainingMs() - nowMs;
                 if (leftMs > kept.remainingMs() / 2) {
                     done.accept(answer, new Lease(session, leaseMs, nowMs, leftMs));
-                } else if (tries++ < MOST_TRIES) {
+                } else if (tries++ < MAX_TRIES) {
                     // The answer was slow, as during an election.
                     renew(session, done, ended);
                 } else {

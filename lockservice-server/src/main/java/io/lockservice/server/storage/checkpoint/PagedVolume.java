@@ -22,7 +22,7 @@ import org.mapdb.volume.Volume;
  */
 final class PagedVolume extends Volume {
     private static final int PAGE_BYTES = 64 << 10;
-    private static final int MOST_PAGES = 16;
+    private static final int MAX_PAGES = 16;
 
     /** An fsync of the journal has to wait until this much is written ("Paxos Made Live", section 6.3). */
     private static final long FORCE_EVERY_BYTES = 512 << 10;
@@ -35,7 +35,7 @@ final class PagedVolume extends Volume {
     private final boolean isReadOnly;
 
     /** By their offsets. The one that was used last comes last. */
-    private final Map<Long, Page> pages = new LinkedHashMap<>(2 * MOST_PAGES, 1, true);
+    private final Map<Long, Page> pages = new LinkedHashMap<>(2 * MAX_PAGES, 1, true);
 
     private long length;
     private long writtenLength;
@@ -60,7 +60,7 @@ final class PagedVolume extends Volume {
         Page page = pages.get(start);
         if (page != null) {
             return page;
-        } else if (pages.size() < MOST_PAGES) {
+        } else if (pages.size() < MAX_PAGES) {
             page = new Page();
         } else {
             Iterator<Page> oldestFirst = pages.values().iterator();

@@ -36,7 +36,7 @@ final class SegmentPreparer {
             ByteBuffer.allocateDirect(CHUNK_BYTES).asReadOnlyBuffer();
 
     /** How often to check for disk space while waiting. */
-    private static final long LOOK_EVERY_MS = 200;
+    private static final long POLL_INTERVAL_MS = 200;
 
     private final SegmentFiles files;
     private final int segmentBytes;
@@ -136,7 +136,7 @@ final class SegmentPreparer {
                     }
                 }
                 waiting = true;
-                if (givenUp.await(LOOK_EVERY_MS, TimeUnit.MILLISECONDS)) {
+                if (givenUp.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
                     throw new InterruptedIOException("the journal was closed while it waited for free disk space");
                 }
             }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Who the client of one connection is for the ACLs of znodes: its address, its certificate, and the logins that it has added. */
 public final class Logins {
     /** Each write repeats the logins in the log. */
-    private static final int MOST_BYTES = 16 << 10;
+    private static final int MAX_BYTES = 16 << 10;
 
     private final Set<String> superusers;
     private final BooleanSupplier hasRanges;
@@ -73,7 +73,7 @@ public final class Logins {
     private void add(ZnodeAcl.Id id) throws LoginException {
         if (ids.contains(id)) {
             return;
-        } else if (idBytes + id.word().length() > MOST_BYTES) {
+        } else if (idBytes + id.word().length() > MAX_BYTES) {
             throw new LoginException(
                     "the names and hashes of its logins would have more than 16 KiB; use fewer logins on one connection");
         }

@@ -31,7 +31,7 @@ public final class SaslExchange {
      */
     private static final byte NO_LENGTH = (byte) 0x80;
 
-    private static final int MOST_WITHOUT_LENGTH = 1_024;
+    private static final int MAX_WITHOUT_LENGTH = 1_024;
 
     private final JaasFile jaas;
     private final ZooKeeperLogins rules;
@@ -50,7 +50,7 @@ public final class SaslExchange {
         if (IntStream.range(0, token.length)
                         .filter(at -> token[at] == NO_LENGTH)
                         .count()
-                > MOST_WITHOUT_LENGTH) {
+                > MAX_WITHOUT_LENGTH) {
             throw new LoginException("its token is malformed, or far larger than any ticket; check the client");
         } else if (server == null) {
             boolean isKerberos = token.length > 0 && token[0] == GSSAPI_TAG;

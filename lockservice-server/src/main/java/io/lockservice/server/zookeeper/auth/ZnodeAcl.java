@@ -31,10 +31,10 @@ public record ZnodeAcl(List<Entry> entries) {
     static final String IP = "ip";
 
     /** Leaves room for the keys of the attributes, and for the mark of null data. */
-    private static final int MOST_CHARS = Ledger.MAX_ZNODE_ATTRIBUTE_CHARS - 64;
+    private static final int MAX_CHARS = Ledger.MAX_ZNODE_ATTRIBUTE_CHARS - 64;
 
     /** The JDK's time for a subject grows with the square of its length, and the event loop parses it. */
-    private static final int MOST_SUBJECT_CHARS = 2_048;
+    private static final int MAX_SUBJECT_CHARS = 2_048;
 
     private static final int ALL = 31;
     private static final Id ANYONE = new Id("world", "anyone");
@@ -131,7 +131,7 @@ public record ZnodeAcl(List<Entry> entries) {
                         .filter(each -> (entry.permissions() & each.bit) != 0)
                         .forEach(each -> words.add(each.word(id)));
             }
-            if (words.length() > MOST_CHARS) {
+            if (words.length() > MAX_CHARS) {
                 throw invalid("an ACL is longer than a cell can store; use fewer entries, or shorter names");
             }
         }
@@ -145,7 +145,7 @@ public record ZnodeAcl(List<Entry> entries) {
                         "an ACL has the scheme auth, but the client has no login; give it a certificate, a SASL login or a digest login");
             }
             return own;
-        } else if (id.name().length() > MOST_CHARS || !isValid(id)) {
+        } else if (id.name().length() > MAX_CHARS || !isValid(id)) {
             // The name may be a password by mistake, so the log does not get it.
             throw invalid(
                     "an ACL has an entry of the scheme '" + id.scheme()
@@ -160,7 +160,7 @@ public record ZnodeAcl(List<Entry> entries) {
         return switch (id.scheme()) {
             case DIGEST -> colon >= 0 && colon == name.lastIndexOf(':') && !name.endsWith(":");
             case SASL -> SASL_NAME.matcher(name).matches();
-            case X509 -> name.length() <= MOST_SUBJECT_CHARS && isSubject(name);
+            case X509 -> name.length() <= MAX_SUBJECT_CHARS && isSubject(name);
             case IP -> IpRange.of(name) != null;
             default -> id.equals(ANYONE);
         };

@@ -28,7 +28,7 @@ final class BackupDownload {
     private static final long SILENT_REPLICA_MS = 70_000;
 
     /** One address may be that of a proxy before several replicas. */
-    private static final int LEAST_ATTEMPTS = 3;
+    private static final int MIN_ATTEMPTS = 3;
 
     private static final int LONGEST_LINE = 65_536;
     private static final int CHUNK_BYTES = 1 << 18;
@@ -59,7 +59,7 @@ final class BackupDownload {
         this.client = client;
         this.cell = new CellStream(shell, client.loop());
         this.timeoutMs = shell.options().timeoutMs();
-        this.leastAttempts = Math.max(LEAST_ATTEMPTS, shell.addresses().size());
+        this.leastAttempts = Math.max(MIN_ATTEMPTS, shell.addresses().size());
         this.progress = progress;
     }
 

@@ -26,8 +26,8 @@ import picocli.CommandLine.Option;
             "A new JVM is much slower, so compare only runs with the same --warm, against a warm cell."
         })
 public final class BenchCommand extends CellCommand {
-    private static final int MOST_CLIENTS = 256;
-    private static final double MOST_SECONDS = 3_600;
+    private static final int MAX_CLIENTS = 256;
+    private static final double MAX_SECONDS = 3_600;
     private static final long PROGRESS_MS = 200;
     private static final int BAR = 30;
 
@@ -63,10 +63,10 @@ public final class BenchCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        long warmMs = Durations.ms("--warm", warmSeconds, 0, MOST_SECONDS);
-        long ms = Durations.ms("--seconds", seconds, 0.1, MOST_SECONDS);
-        if (clients < 1 || clients > MOST_CLIENTS) {
-            throw CommandFailure.usage("--clients must be 1 to " + MOST_CLIENTS + ", not " + clients);
+        long warmMs = Durations.ms("--warm", warmSeconds, 0, MAX_SECONDS);
+        long ms = Durations.ms("--seconds", seconds, 0.1, MAX_SECONDS);
+        if (clients < 1 || clients > MAX_CLIENTS) {
+            throw CommandFailure.usage("--clients must be 1 to " + MAX_CLIENTS + ", not " + clients);
         }
         String directory = "/ls/local/lockctl-bench-" + UUID.randomUUID();
         // Opening a session tells the client which replica is the leader. Otherwise a workload without sessions might

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code lockctl transfer}: transfers the leadership to another replica. */
 @Command(name = "transfer", description = "Moves leadership to another replica. No session or lock is lost.")
 public final class TransferCommand extends CellCommand {
-    private static final long LOOK_AGAIN_MS = 50;
+    private static final long POLL_INTERVAL_MS = 50;
 
     @Parameters(
             index = "0",
@@ -46,7 +46,7 @@ public final class TransferCommand extends CellCommand {
             if (client.loop().nanoTime() - deadlineNanos > 0) {
                 throw CommandFailure.refused("not-moved", whyNotMoved(before, now));
             }
-            TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
             now = leader(client);
         }
         int leader = now;

@@ -21,7 +21,7 @@ final class Leader implements Campaign.Work {
     private static final long MAX_PAUSE_MS = 30_000;
     private static final long LONG_RUN_MS = 10_000;
     private static final long CHECK_MS = 2_000;
-    private static final long LOOK_MS = 20;
+    private static final long POLL_INTERVAL_MS = 20;
 
     private final Shell shell;
     private final Loop loop;
@@ -119,8 +119,8 @@ final class Leader implements Campaign.Work {
     /** The command may have ended because it has learned of a loss first. What it has left behind stays guarded during the question. */
     private boolean stillLeads(HeldLock lock) throws InterruptedException {
         Future<Boolean> isValid = lock.check();
-        for (long waitedMs = 0; waitedMs < CHECK_MS && !isValid.isComplete() && hold.isUsable(); waitedMs += LOOK_MS) {
-            hold.pause(LOOK_MS);
+        for (long waitedMs = 0; waitedMs < CHECK_MS && !isValid.isComplete() && hold.isUsable(); waitedMs += POLL_INTERVAL_MS) {
+            hold.pause(POLL_INTERVAL_MS);
         }
         return hold.isUsable() && !Boolean.FALSE.equals(isValid.result());
     }

@@ -58,7 +58,7 @@ import picocli.CommandLine.Option;
 public final class LockCommand extends CellCommand {
     static final double LONGEST_WAIT_SECONDS = 1e9;
     private static final double LONGEST_HOLD_SECONDS = 86_400;
-    private static final int MOST_PERMITS = 1_000;
+    private static final int MAX_PERMITS = 1_000;
 
     @Mixin
     private final HoldOptions options = new HoldOptions();
@@ -152,8 +152,8 @@ public final class LockCommand extends CellCommand {
                     options.name(), shared ? how.withMode(LockMode.SHARED) : how, options.stopMarginMs());
         } else if (shared) {
             throw CommandFailure.usage("a permit cannot be shared; give --permits or --shared, but not both");
-        } else if (permits < 1 || permits > MOST_PERMITS) {
-            throw CommandFailure.usage("--permits must be 1 to " + MOST_PERMITS + ", not " + permits);
+        } else if (permits < 1 || permits > MAX_PERMITS) {
+            throw CommandFailure.usage("--permits must be 1 to " + MAX_PERMITS + ", not " + permits);
         }
         return permit(named(options.name()), permits, how);
     }

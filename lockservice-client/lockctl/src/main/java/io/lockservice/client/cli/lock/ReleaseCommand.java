@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
                     + " without sequencers continues until they notice the loss."
         })
 public final class ReleaseCommand extends CellCommand {
-    private static final int MOST_TOKENS = 100;
+    private static final int MAX_TOKENS = 100;
 
     @Parameters(
             index = "0",
@@ -84,8 +84,8 @@ public final class ReleaseCommand extends CellCommand {
                             + name
                             + "`, then add --force and its --token. For your own lock, give the HOLD from `lockctl acquire`");
         }
-        if (tokens.length > MOST_TOKENS || LongStream.of(tokens).anyMatch(token -> token < 1)) {
-            throw CommandFailure.usage("give at most " + MOST_TOKENS + " tokens, as `lockctl locks` shows them");
+        if (tokens.length > MAX_TOKENS || LongStream.of(tokens).anyMatch(token -> token < 1)) {
+            throw CommandFailure.usage("give at most " + MAX_TOKENS + " tokens, as `lockctl locks` shows them");
         }
         try {
             shell().show(client, reason.on(LockApi.releaseByForce(lock, tokens)), this::print);

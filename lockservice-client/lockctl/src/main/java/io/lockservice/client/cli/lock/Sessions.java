@@ -61,7 +61,7 @@ record Sessions(Shell shell, LockServiceClient client, ReasonOption reason) {
     }
 
     void end(String session) throws InterruptedException {
-        SessionApi.Detail had = look(session);
+        SessionApi.Detail had = readOrSummarize(session);
         shell.call(client, reason.on(SessionApi.closeSession(session, 0)));
         shell.print(had.json(), () -> {
             say("ended " + session + (had.client().isEmpty() ? "" : " of " + had.client()));
@@ -72,7 +72,7 @@ record Sessions(Shell shell, LockServiceClient client, ReasonOption reason) {
         });
     }
 
-    private SessionApi.Detail look(String session) throws InterruptedException {
+    private SessionApi.Detail readOrSummarize(String session) throws InterruptedException {
         try {
             return read(session);
         } catch (LockServiceException refusal) {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** The local copy of a file that the user edits. It is in a directory of its own, which only the user can read. */
 record Draft(Path directory, Path file, Console console) {
     /** Editors add to the name for their own files. */
-    private static final int MOST_NAME_CHARS = 100;
+    private static final int MAX_NAME_CHARS = 100;
 
     /** Writes the copy. It keeps the end of the node's name, by which an editor knows the syntax. */
     static Draft of(String name, byte[] content, Console console) {
@@ -27,7 +27,7 @@ record Draft(Path directory, Path file, Console console) {
         try {
             Path directory = Files.createTempDirectory(Path.of(temporary).toAbsolutePath(), "lockctl-edit-");
             FileReplacement.letOwnerIn(directory);
-            Path file = directory.resolve(leaf.substring(Math.max(0, leaf.length() - MOST_NAME_CHARS)));
+            Path file = directory.resolve(leaf.substring(Math.max(0, leaf.length() - MAX_NAME_CHARS)));
             return new Draft(directory, Files.write(file, content), console);
         } catch (IOException | InvalidPathException e) {
             throw CommandFailure.refused(

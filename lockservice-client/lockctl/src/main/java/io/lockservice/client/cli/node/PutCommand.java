@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "put", description = "Replaces the content of a file with a local file or standard input.")
 public final class PutCommand extends CellCommand {
     /** No cell accepts larger files, so larger content is not even sent. */
-    private static final int MOST_BYTES = 16 << 20;
+    private static final int MAX_BYTES = 16 << 20;
 
     private static final String STANDARD_INPUT = "-";
 
@@ -82,8 +82,8 @@ public final class PutCommand extends CellCommand {
     /** Reads the content for a write from a local file or standard input. */
     static byte[] content(String from, Console console) {
         try (InputStream in = from.equals(STANDARD_INPUT) ? console.in() : Files.newInputStream(Path.of(from))) {
-            byte[] content = in.readNBytes(MOST_BYTES + 1);
-            if (content.length > MOST_BYTES) {
+            byte[] content = in.readNBytes(MAX_BYTES + 1);
+            if (content.length > MAX_BYTES) {
                 throw CommandFailure.refused(
                         ProblemCode.CONTENT_TOO_LARGE.label(),
                         from + " is larger than the limit of any cell; write less");

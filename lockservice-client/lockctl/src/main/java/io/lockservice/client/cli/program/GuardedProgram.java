@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardedProgram {
     /** Timers do not count the time in which the machine was suspended, but the lease does. */
-    private static final long LONGEST_LOOK_MS = 250;
+    private static final long LONGEST_POLL_INTERVAL_MS = 250;
 
     private final List<String> command;
     private final Map<String, String> environment;
@@ -217,7 +217,7 @@ public final class GuardedProgram {
                 if (safeMs() <= 0) {
                     return false;
                 }
-                Await.isDone(change, Math.min(safeMs(), LONGEST_LOOK_MS));
+                Await.isDone(change, Math.min(safeMs(), LONGEST_POLL_INTERVAL_MS));
             }
             if (guard.isHeld()) {
                 awaitOwnSignal();

@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 
 /** The program that the {@link Watchdog} runs: it stops the processes that a dead {@code lockctl} has left behind. */
 final class Orphans {
-    private static final long LOOK_MS = 20;
+    private static final long POLL_INTERVAL_MS = 20;
 
     /** A process of another user never ends by our signals. */
-    private static final int MOST_KILLS = 50;
+    private static final int MAX_KILLS = 50;
 
     private Orphans() {}
 
@@ -29,11 +29,11 @@ final class Orphans {
         CompletableFuture<Boolean> grace = new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, Long.parseLong(arguments[1]), TimeUnit.MILLISECONDS);
         while (!grace.isDone() && !processes.haveEnded()) {
-            TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
         }
-        for (int kills = 0; kills < MOST_KILLS && !processes.haveEnded(); kills++) {
+        for (int kills = 0; kills < MAX_KILLS && !processes.haveEnded(); kills++) {
             processes.search().forEach(ProcessHandle::destroyForcibly);
-            TimeUnit.MILLISECONDS.sleep(LOOK_MS);
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
         }
         // This comes last, because output can block.
         List<Long> left = processes.running().stream().map(ProcessHandle::pid).toList();

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /** The timing of one stop of a program, from the request until its last process has ended. An interrupt does not end it. */
 final class Stop {
-    private static final long LOOK_MS = 20;
+    private static final long POLL_INTERVAL_MS = 20;
 
     /** systemd and {@code timeout} signal {@code lockctl} first, and then everybody. Signals within this time are one request. */
     private static final long ONE_REQUEST_MS = 300;
@@ -19,7 +19,7 @@ final class Stop {
     /** How long processes may take to end before the user is told. */
     private static final long QUIET_MS = 2_000;
 
-    private static final long SLOW_LOOK_MS = 250;
+    private static final long SLOW_POLL_INTERVAL_MS = 250;
 
     /** The part of the stop timeout in which parents can stop their children. The rest is for children that nobody has told. */
     private static final double PARENTS_SHARE = 0.9;
@@ -107,7 +107,7 @@ final class Stop {
                                     .toList()
                             + " of the command, which KILL does not end; if they belong to another user, end them as that user");
             while (!kill(killed)) {
-                sleep(SLOW_LOOK_MS);
+                sleep(SLOW_POLL_INTERVAL_MS);
             }
         }
         if (wasInterrupted) {
@@ -135,7 +135,7 @@ final class Stop {
                 return false;
             }
             long untilKillMs = guard.exclusiveMs() - margins.killMs();
-            sleep(untilKillMs > 0 ? Math.min(LOOK_MS, untilKillMs) : LOOK_MS);
+            sleep(untilKillMs > 0 ? Math.min(POLL_INTERVAL_MS, untilKillMs) : POLL_INTERVAL_MS);
         }
         return true;
     }

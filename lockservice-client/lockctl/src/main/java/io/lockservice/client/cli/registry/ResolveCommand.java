@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
             "With --watch, prints the instances and then each change: `+` added, `~` changed, `-` removed."
         })
 public final class ResolveCommand extends CellCommand {
-    private static final long LOOK_MS = 1_000;
+    private static final long POLL_INTERVAL_MS = 1_000;
 
     /**
      * Age at which the instances are reported as outdated. Longer than a long poll, so the cell has really
@@ -116,7 +116,7 @@ public final class ResolveCommand extends CellCommand {
             watched.addListener(changes::add);
             shell().noteRefusals(client);
             while (printed < count && !console().out().checkError()) {
-                ServiceChange change = changes.poll(LOOK_MS, TimeUnit.MILLISECONDS);
+                ServiceChange change = changes.poll(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
                 noteAbsence(watched);
                 if (change != null) {
                     print(change);

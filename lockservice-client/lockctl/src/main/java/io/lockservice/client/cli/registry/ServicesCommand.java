@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         name = "services",
         description = "Lists the services, or the instances of one service, or shows why an instance has its status.")
 public final class ServicesCommand extends CellCommand {
-    private static final int MOST_NAMES_IN_HINT = 10;
+    private static final int MAX_NAMES_IN_HINT = 10;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "SERVICE", description = "the name of one service")
     private @Nullable String service;
@@ -142,9 +142,9 @@ public final class ServicesCommand extends CellCommand {
     }
 
     private static String some(List<String> names) {
-        int more = names.size() - MOST_NAMES_IN_HINT;
+        int more = names.size() - MAX_NAMES_IN_HINT;
         return more > 0
-                ? String.join(", ", names.subList(0, MOST_NAMES_IN_HINT)) + " and " + more + " more"
+                ? String.join(", ", names.subList(0, MAX_NAMES_IN_HINT)) + " and " + more + " more"
                 : String.join(", ", names);
     }
 

@@ -43,7 +43,7 @@ final class AllServices {
     /** The gap after a long read is this many times as long, so that a large registry does not keep the cell busy. */
     private static final int GAP_FACTOR = 4;
 
-    private static final long MOST_GAP_MS = 2_000;
+    private static final long MAX_GAP_MS = 2_000;
 
     /** A change of the caller's rights may have no event that the caller sees. */
     private static final long READ_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -87,7 +87,7 @@ final class AllServices {
                         ? Future.<Void>succeededFuture()
                         : watch.start().compose(started -> update()).onSuccess(read -> {
                             isFollowing = true;
-                            client.loop().after(GAP_MS, this::look);
+                            client.loop().after(GAP_MS, this::poll);
                         }));
     }
 
@@ -99,10 +99,10 @@ final class AllServices {
         return last.instances();
     }
 
-    private void look() {
+    private void poll() {
         long startNanos = client.loop().nanoTime();
         if (startNanos - dueNanos < 0) {
-            client.loop().after(GAP_MS, this::look);
+            client.loop().after(GAP_MS, this::poll);
             return;
         }
         update().onComplete((done, failure) -> {
@@ -113,7 +113,7 @@ final class AllServices {
                 outage.interrupted(failure);
                 dueNanos = startNanos;
             }
-            client.loop().after(failure == null ? Math.min(gapMs, MOST_GAP_MS) : MOST_GAP_MS, this::look);
+            client.loop().after(failure == null ? Math.min(gapMs, MAX_GAP_MS) : MAX_GAP_MS, this::poll);
         });
     }
 

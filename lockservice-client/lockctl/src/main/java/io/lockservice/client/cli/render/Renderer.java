@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Brings the file up to date, and runs the command when that is due. Tells the user of each problem once, for as long as it lasts. */
 final class Renderer {
     /** Without a change in the cell, the file is still compared this often: somebody may have changed or deleted it. */
-    private static final long LOOK_MS = 10_000;
+    private static final long POLL_INTERVAL_MS = 10_000;
 
     private final FileTemplate template;
     private final TemplateSources sources;
@@ -73,7 +73,9 @@ final class Renderer {
             }
             say(notes);
             long untilRetryMs = Loop.ceilMs(retryNanos - loop.nanoTime());
-            sources.awaitChange(failures > 0 && untilRetryMs > 0 ? Math.min(LOOK_MS, untilRetryMs) : LOOK_MS, quietMs);
+            sources.awaitChange(
+                    failures > 0 && untilRetryMs > 0 ? Math.min(POLL_INTERVAL_MS, untilRetryMs) : POLL_INTERVAL_MS,
+                    quietMs);
             sources.renewHosts();
         }
     }

@@ -15,7 +15,7 @@ import java.util.Objects;
  * {@code conf.d/*} does not match them.
  */
 final class TargetFile {
-    private static final int MOST_LINKS = 40;
+    private static final int MAX_LINKS = 40;
 
     private final Path path;
 
@@ -77,7 +77,7 @@ final class TargetFile {
     private Path real() throws IOException {
         Path real = path;
         for (int links = 0; Files.isSymbolicLink(real); links++) {
-            if (links == MOST_LINKS) {
+            if (links == MAX_LINKS) {
                 throw new FileSystemLoopException(path.toString());
             }
             real = real.resolveSibling(Files.readSymbolicLink(real));

@@ -27,7 +27,7 @@ final class TemplateSources {
     private static final long AWAY_MS = 30_000;
 
     /** Changes that never pause are waited for only this many times the quiet time. */
-    private static final int MOST_QUIET_TIMES = 5;
+    private static final int MAX_QUIET_TIMES = 5;
 
     private final Shell shell;
     private final LockServiceClient client;
@@ -89,7 +89,7 @@ final class TemplateSources {
             return;
         }
         long quietNanos = TimeUnit.MILLISECONDS.toNanos(quietMs);
-        long endNanos = client.loop().nanoTime() + MOST_QUIET_TIMES * quietNanos;
+        long endNanos = client.loop().nanoTime() + MAX_QUIET_TIMES * quietNanos;
         long leftNanos;
         do {
             leftNanos = endNanos - client.loop().nanoTime();

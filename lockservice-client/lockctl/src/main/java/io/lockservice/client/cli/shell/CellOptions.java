@@ -24,7 +24,7 @@ public final class CellOptions {
     private static final int USUAL_SECONDS = 10;
     private static final String ID_VARIABLE = Setting.CELL_ID.variable();
 
-    private static final double MOST_SECONDS = 3_600;
+    private static final double MAX_SECONDS = 3_600;
 
     @Option(
             names = "--cell",
@@ -108,7 +108,7 @@ public final class CellOptions {
 
     /** Returns how long to try an operation, in milliseconds. */
     public long timeoutMs() {
-        return Durations.ms("--timeout", timeoutSeconds, 0.1, MOST_SECONDS);
+        return Durations.ms("--timeout", timeoutSeconds, 0.1, MAX_SECONDS);
     }
 
     /** Whether the user allows more time than usual. */

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Progress implements AutoCloseable {
     private static final long FIRST_MS = 2_000;
-    private static final long LOOK_EVERY_MS = 500;
+    private static final long POLL_INTERVAL_MS = 500;
     private static final long LINE_EVERY_MS = 10_000;
     private static final String ERASE_LINE = "\r\u001b[K";
 
@@ -47,8 +47,8 @@ public final class Progress implements AutoCloseable {
         long startNanos = clock.elapsedNanos();
         Future<?> unused = progress.timer.scheduleWithFixedDelay(
                 () -> progress.show(TimeUnit.NANOSECONDS.toMillis(clock.elapsedNanos() - startNanos)),
-                LOOK_EVERY_MS,
-                LOOK_EVERY_MS,
+                POLL_INTERVAL_MS,
+                POLL_INTERVAL_MS,
                 TimeUnit.MILLISECONDS);
         return progress;
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * has no log. Confined to the client's loop, and ends with it.
  */
 final class RefusalNotes {
-    private static final long LOOK_MS = 250;
+    private static final long POLL_INTERVAL_MS = 250;
 
     /** Answers to earlier requests still arrive between the refusals, so one success does not show that the refusals are over. */
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -24,7 +24,7 @@ final class RefusalNotes {
         this.quietFromNanos = client.loop().nanoTime();
     }
 
-    void look() {
+    void reportRefusals() {
         String because = client.retries().connection().becauseOfIdentity();
         if (!because.isEmpty() && client.retries().connection().wasAccepted()) {
             long nowNanos = client.loop().nanoTime();
@@ -35,6 +35,6 @@ final class RefusalNotes {
             }
             quietFromNanos = nowNanos + QUIET_NANOS;
         }
-        client.loop().after(LOOK_MS, this::look);
+        client.loop().after(POLL_INTERVAL_MS, this::reportRefusals);
     }
 }

@@ -40,7 +40,7 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
     /** The least of {@link #goodbyeMs}. */
     public static final long GOODBYE_MS = 5_000;
 
-    private static final int MOST_CONNECTIONS = 256;
+    private static final int MAX_CONNECTIONS = 256;
 
     /** Creates the environment for one command. */
     public Shell(Console console, CellOptions options) {
@@ -65,7 +65,7 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
     /** Creates the client that programs have, with or without channels. It takes longer to start. */
     public LockServiceClient connectWithVertx(boolean channel) {
         LockServiceClient client = LockServiceClient.timed(() -> LockServiceClient.connect(
-                forCell().maxConnections(MOST_CONNECTIONS).channel(channel)));
+                forCell().maxConnections(MAX_CONNECTIONS).channel(channel)));
         client.loop().execute(() -> Vertx.currentContext().exceptionHandler(this::thrownOnLoop));
         return options.stayWith(client);
     }
@@ -197,7 +197,7 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
 
     /** From now on, tells the user if the cell stops accepting {@code client}; for commands that then go on. */
     public void noteRefusals(LockServiceClient client) {
-        client.loop().execute(() -> new RefusalNotes(client, console).look());
+        client.loop().execute(() -> new RefusalNotes(client, console).reportRefusals());
     }
 
     private <T> T onLoop(LockServiceClient client, Supplier<T> question) throws InterruptedException {

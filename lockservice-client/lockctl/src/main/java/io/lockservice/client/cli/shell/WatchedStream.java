@@ -22,7 +22,7 @@ final class WatchedStream extends FilterInputStream {
     WatchedStream(InputStream in, Loop loop) {
         super(in);
         this.loop = loop;
-        loop.execute(() -> look(LONGEST_SILENCE_MS));
+        loop.execute(() -> checkSilence(LONGEST_SILENCE_MS));
     }
 
     @Override
@@ -50,14 +50,14 @@ final class WatchedStream extends FilterInputStream {
         super.close();
     }
 
-    private void look(long afterMs) {
+    private void checkSilence(long afterMs) {
         loop.after(afterMs, () -> {
             long waitedMs = waiting ? TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - waitingSinceNanos) : 0;
             if (closed) {
                 return;
             }
             if (waitedMs < LONGEST_SILENCE_MS) {
-                look(LONGEST_SILENCE_MS - waitedMs);
+                checkSilence(LONGEST_SILENCE_MS - waitedMs);
             } else {
                 silent = true;
                 try {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Batch {
     /** The longest content in a transaction, in characters. */
-    private static final int MOST_BASE64 = 1 << 20;
+    private static final int MAX_BASE64 = 1 << 20;
 
     /** The JSON around the guards and operations. */
     private static final int FRAME_BYTES = length(Transaction.of());
@@ -80,7 +80,7 @@ final class Batch {
         long more = base64 + length(alone) - FRAME_BYTES + COMMAS;
         if (parts.size() + guarded.size() + (needsGuard ? 2 : 1) > Request.Transaction.MAX_PARTS
                 || bytes + more > maxBodyBytes
-                || base64 > MOST_BASE64) {
+                || base64 > MAX_BASE64) {
             return false;
         }
         parts.add(part);

@@ -32,9 +32,9 @@ import java.util.Set;
  * more. The next rounds read these busy files together in a transaction, and pick the revision of that transaction.
  */
 final class ConsistentTreeRead {
-    private static final int MOST_STARTS = 3;
-    private static final int MOST_ROUNDS = 100;
-    private static final int MOST_READS = Request.Transaction.MAX_PARTS;
+    private static final int MAX_STARTS = 3;
+    private static final int MAX_ROUNDS = 100;
+    private static final int MAX_READS = Request.Transaction.MAX_PARTS;
     private static final long CATCH_UP_MS = 20;
 
     /** A chunk of a large deletion has more nodes than this. */
@@ -56,7 +56,7 @@ final class ConsistentTreeRead {
 
     /** Fills the tree, and returns the revision of its state. */
     long read() throws InterruptedException {
-        for (int start = 1; start <= MOST_STARTS; start++) {
+        for (int start = 1; start <= MAX_STARTS; start++) {
             CellTree.Revisions pages = tree.read(cell, progress);
             try {
                 return pages.first() == pages.last() ? pages.last() : settle(pages.first());
@@ -71,7 +71,7 @@ final class ConsistentTreeRead {
 
     private long settle(long firstRevision) throws InterruptedException {
         long since = firstRevision;
-        for (int round = 1; round <= MOST_ROUNDS; round++) {
+        for (int round = 1; round <= MAX_ROUNDS; round++) {
             progress.at("reading what has changed meanwhile", "round " + round);
             // A read of the tree waits until a large deletion in it is complete. A transaction does not.
             long whole = cell.call(NodeApi.listDescendants(tree.top(), false, "")
@@ -133,15 +133,15 @@ final class ConsistentTreeRead {
                 wanted.add(stat);
             }
         });
-        for (int from = 0; from < wanted.size(); from += MOST_READS) {
-            readTogether(wanted.subList(from, Math.min(wanted.size(), from + MOST_READS)).stream()
+        for (int from = 0; from < wanted.size(); from += MAX_READS) {
+            readTogether(wanted.subList(from, Math.min(wanted.size(), from + MAX_READS)).stream()
                     .map(Stat::name)
                     .toList());
         }
         List<String> missed =
                 wanted.stream().filter(stat -> !tree.has(stat)).map(Stat::name).toList();
         busy.addAll(missed);
-        busy.stream().limit(Math.max(0, busy.size() - MOST_READS)).toList().forEach(busy::remove);
+        busy.stream().limit(Math.max(0, busy.size() - MAX_READS)).toList().forEach(busy::remove);
         return missed.isEmpty();
     }
 

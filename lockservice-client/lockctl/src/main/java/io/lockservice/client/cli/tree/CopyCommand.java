@@ -93,7 +93,7 @@ abstract class CopyCommand extends CellCommand {
 
     private static List<String> difference(TreeChange change, Contents before, Contents after)
             throws InterruptedException {
-        return change.oldLength() > TextDifference.MOST_BYTES
+        return change.oldLength() > TextDifference.MAX_BYTES
                 ? TextDifference.ofSizes(change.oldLength(), change.entry().length())
                 : TextDifference.between(before.of(change), after.of(change));
     }

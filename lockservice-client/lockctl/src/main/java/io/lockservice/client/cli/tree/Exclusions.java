@@ -32,7 +32,7 @@ final class Exclusions {
     private static final String WILDCARDS = "\\*\\*/|\\*\\*|(?s:.)";
     private static final Pattern PLAIN_PIECE = Pattern.compile(WILDCARDS);
     private static final Pattern PIECE = Pattern.compile("\\[[^\\]/]+]|" + WILDCARDS);
-    private static final int MOST_ALTERNATIVES = 1_000;
+    private static final int MAX_ALTERNATIVES = 1_000;
 
     @Option(
             names = "--exclude",
@@ -84,9 +84,9 @@ final class Exclusions {
                     count += alternatives.size() - 1;
                     open.addAll(alternatives);
                 }
-                if (count > MOST_ALTERNATIVES) {
+                if (count > MAX_ALTERNATIVES) {
                     throw new TypeConversionException(
-                            "its braces give more than " + MOST_ALTERNATIVES + " patterns; use * or [a-z] instead");
+                            "its braces give more than " + MAX_ALTERNATIVES + " patterns; use * or [a-z] instead");
                 }
             }
             return Pattern.compile(String.join("|", expressions), Pattern.DOTALL);

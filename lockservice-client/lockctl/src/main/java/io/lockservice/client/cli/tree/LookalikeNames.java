@@ -53,10 +53,10 @@ final class LookalikeNames {
                 .filter(change -> change.action() == TreeChange.Action.DELETE)
                 .forEach(change -> staying.remove(change.path()));
         Map<String, String> byLook = new HashMap<>();
-        staying.forEach(path -> byLook.put(look(path), path));
+        staying.forEach(path -> byLook.put(folded(path), path));
         for (TreeChange change : changes) {
             String other = change.action() == TreeChange.Action.CREATE
-                    ? byLook.putIfAbsent(look(change.path()), change.path())
+                    ? byLook.putIfAbsent(folded(change.path()), change.path())
                     : null;
             if (other != null && !other.equals(change.path())) {
                 return List.of(other, change.path());
@@ -65,7 +65,7 @@ final class LookalikeNames {
         return List.of();
     }
 
-    private static String look(String path) {
+    private static String folded(String path) {
         return composed(path).toLowerCase(Locale.ROOT);
     }
 

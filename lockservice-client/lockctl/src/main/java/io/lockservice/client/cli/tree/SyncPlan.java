@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** Compares two trees, and says what makes the target equal to the source, or why that cannot be done. */
 final class SyncPlan {
-    private static final int MOST_SHOWN = 10;
+    private static final int MAX_SHOWN = 10;
 
     private final Tree source;
     private final Tree target;
@@ -142,7 +142,7 @@ final class SyncPlan {
     }
 
     private static String some(List<String> all, String between) {
-        return String.join(between, all.subList(0, Math.min(MOST_SHOWN, all.size())))
-                + (all.size() > MOST_SHOWN ? ", and " + (all.size() - MOST_SHOWN) + " more" : "");
+        return String.join(between, all.subList(0, Math.min(MAX_SHOWN, all.size())))
+                + (all.size() > MAX_SHOWN ? ", and " + (all.size() - MAX_SHOWN) + " more" : "");
     }
 }

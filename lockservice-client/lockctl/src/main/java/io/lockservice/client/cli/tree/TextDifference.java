@@ -9,10 +9,10 @@ import java.util.List;
 /** Shows how the content of a file would change, as {@code diff -u} does. */
 public final class TextDifference {
     /** A larger file is not worth reading for a comparison. */
-    static final int MOST_BYTES = 8 << 20;
+    static final int MAX_BYTES = 8 << 20;
 
     /** The time of a comparison can grow with the square of the lines. */
-    private static final int MOST_LINES = 10_000;
+    private static final int MAX_LINES = 10_000;
 
     private static final int CONTEXT_LINES = 2;
     private static final int TITLE_LINES = 2;
@@ -27,7 +27,7 @@ public final class TextDifference {
         }
         List<String> old = lines(before, after);
         List<String> changed = lines(after, before);
-        if (old.size() + changed.size() > MOST_LINES) {
+        if (old.size() + changed.size() > MAX_LINES) {
             return sizes;
         }
         List<String> all =

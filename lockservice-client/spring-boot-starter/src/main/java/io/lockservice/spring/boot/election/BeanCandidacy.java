@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** One call of {@link LockService#elect} for a bean, with the events of its terms. Thread-safe. */
 final class BeanCandidacy {
     private static final System.Logger LOG = PlainLog.of(BeanCandidacy.class);
-    private static final long LOOK_AGAIN_MS = 20;
+    private static final long POLL_INTERVAL_MS = 20;
 
     private record Term(Thread worker, Hold hold) {}
 
@@ -121,7 +121,7 @@ final class BeanCandidacy {
                 break;
             }
             try {
-                TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
+                TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
             } catch (InterruptedException e) {
                 isInterrupted = true;
             }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * steps. So a new thread then takes them over. Steps must not throw. Thread-safe.
  */
 final class ListenerThread {
-    private static final long LOOK_AGAIN_MS = 50;
+    private static final long POLL_INTERVAL_MS = 50;
 
     private final BlockingDeque<Runnable> steps = new LinkedBlockingDeque<>();
     private final long idleMs;
@@ -83,7 +83,7 @@ final class ListenerThread {
         while (reached.getCount() > 0 && System.nanoTime() - endNanos < 0 && worker != null) {
             relieve();
             try {
-                boolean unused = reached.await(LOOK_AGAIN_MS, TimeUnit.MILLISECONDS);
+                boolean unused = reached.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 isInterrupted = true;
             }

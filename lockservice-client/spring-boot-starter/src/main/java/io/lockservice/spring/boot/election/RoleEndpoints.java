@@ -37,7 +37,7 @@ import org.springframework.messaging.support.InterceptableChannel;
  */
 final class RoleEndpoints {
     private static final System.Logger LOG = PlainLog.of(RoleEndpoints.class);
-    private static final long LOOK_AGAIN_MS = 20;
+    private static final long POLL_INTERVAL_MS = 20;
 
     private final String role;
     private final BooleanSupplier isLeader;
@@ -145,7 +145,7 @@ final class RoleEndpoints {
         Map<Thread, AtomicInteger> open = new HashMap<>(busy);
         long endNanos = System.nanoTime() + patience.toNanos();
         while (!open.isEmpty() && System.nanoTime() - endNanos < 0) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_AGAIN_MS));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS));
             open.entrySet()
                     .removeIf(each -> !each.getValue().equals(busy.get(each.getKey()))
                             || ListenerThread.waitsForTheStop(each.getKey()));

@@ -11,7 +11,7 @@ import org.springframework.core.PriorityOrdered;
  * end with status 0 before the locks are released.
  */
 public final class DaemonCloser implements ApplicationListener<ContextClosedEvent>, PriorityOrdered {
-    private static final long LOOK_AGAIN_MS = 50;
+    private static final long POLL_INTERVAL_MS = 50;
 
     /** From the end of the stop to {@link System#exit}. A thread of a pool may neither call that nor end. */
     private static final long TIME_TO_EXIT_MS = 1_000;
@@ -40,7 +40,7 @@ public final class DaemonCloser implements ApplicationListener<ContextClosedEven
     private static void await(Thread closer) {
         try {
             while (Arrays.stream(closer.getStackTrace()).anyMatch(DaemonCloser::isClose)) {
-                closer.join(LOOK_AGAIN_MS);
+                closer.join(POLL_INTERVAL_MS);
             }
             closer.join(TIME_TO_EXIT_MS);
         } catch (InterruptedException e) {

@@ -33,7 +33,7 @@ public final class RunningTasks {
     private static final System.Logger LOG = PlainLog.of(RunningTasks.class);
     private static final String TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase";
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
-    private static final long LOOK_AGAIN_MS = 20;
+    private static final long POLL_INTERVAL_MS = 20;
 
     /** For a task that has outlasted the timeout, and was then told to stop. */
     private static final Duration LAST_CHANCE = Duration.ofSeconds(1);
@@ -131,7 +131,7 @@ public final class RunningTasks {
 
     private static boolean paused() {
         try {
-            TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
+            TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckpointDownload {
     /** Maximum number of downloads at the same time. More would only slow each other down. */
-    private static final int MOST_AT_ONCE = 2;
+    private static final int MAX_AT_ONCE = 2;
 
     /** A header, because replicas of earlier releases ignore it, but refuse an unknown query parameter. */
     private static final String ENOUGH = "Lockservice-Backup-Revision";
@@ -63,10 +63,10 @@ public final class CheckpointDownload {
         if (exchange.isOver()) {
             return;
         }
-        if (running >= MOST_AT_ONCE) {
+        if (running >= MAX_AT_ONCE) {
             exchange.fail(new Problem(
                     ProblemCode.OVERLOADED,
-                    "this replica is sending " + MOST_AT_ONCE + " checkpoints already; ask another replica, or later"));
+                    "this replica is sending " + MAX_AT_ONCE + " checkpoints already; ask another replica, or later"));
             return;
         }
         BackupReply reply = ReportedBackup.isAskedFor(exchange)

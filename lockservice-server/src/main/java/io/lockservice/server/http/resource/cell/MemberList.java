@@ -28,7 +28,7 @@ public final class MemberList {
     private static final long MAX_WAIT_MS = 60_000;
 
     /** A change of members has no event, so one timer looks for all waiting requests. */
-    private static final long LOOK_MS = 250;
+    private static final long POLL_INTERVAL_MS = 250;
 
     /** Clients use the first of their addresses that answers here, so an observer that is further behind refuses. */
     private static final long BEHIND_MS = 5_000;
@@ -44,20 +44,20 @@ public final class MemberList {
         EventSource source = exchange.events();
         if (waitMs > 0 && known != null && known.equals(tag(source.replicas()))) {
             waits.add(new Wait(exchange, source, known, waitMs));
-            lookLater(source);
+            scheduleCheck(source);
         } else {
             reply(exchange, source);
         }
     }
 
-    private void lookLater(EventSource source) {
+    private void scheduleCheck(EventSource source) {
         if (!isLooking && !waits.isEmpty()) {
             isLooking = true;
-            source.after(LOOK_MS, () -> {
+            source.after(POLL_INTERVAL_MS, () -> {
                 isLooking = false;
                 String now = tag(source.replicas());
                 waits.stream().filter(wait -> !wait.known.equals(now)).toList().forEach(Wait::end);
-                lookLater(source);
+                scheduleCheck(source);
             });
         }
     }

@@ -173,7 +173,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
     }
 
     private static int parseMaxEntries(Query query) {
-        return (int) query.number("entries", 0, 1, LockJson.MOST_ORIGINS);
+        return (int) query.number("entries", 0, 1, LockJson.MAX_ORIGINS);
     }
 
     /**

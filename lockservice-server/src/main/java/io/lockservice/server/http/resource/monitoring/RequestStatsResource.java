@@ -14,7 +14,7 @@ public record RequestStatsResource(int replica, Supplier<List<Sample>> samples) 
     public static final int INTERVAL_MS = 10_000;
 
     /** The largest number of samples: one hour. */
-    public static final int MOST_SAMPLES = 360;
+    public static final int MAX_SAMPLES = 360;
 
     private static final double STEPS_PER_MS = 1_000;
 

@@ -32,7 +32,7 @@ public final class TransactionsResource {
     private static final int LARGE_READ_BYTES = 16 << 10;
 
     /** The longest escape sequence of JSON. */
-    private static final int MOST_BYTES_PER_BYTE = 6;
+    private static final int MAX_BYTES_PER_BYTE = 6;
 
     private TransactionsResource() {}
 
@@ -64,7 +64,7 @@ public final class TransactionsResource {
                 : Math.max(readBytes(exchange, transaction.then()), readBytes(exchange, transaction.otherwise()));
         if (bytes >= LARGE_READ_BYTES) {
             exchange.turn().repeatWith(() -> execute(exchange, transaction));
-            if (exchange.turn().mustWait(MOST_BYTES_PER_BYTE * bytes)) {
+            if (exchange.turn().mustWait(MAX_BYTES_PER_BYTE * bytes)) {
                 return;
             }
         }

@@ -19,7 +19,7 @@ import java.util.Optional;
 /** {@code /v1/discovery}: the services in the formats that other programs poll. */
 public final class DiscoveryResource {
     private static final System.Logger LOG = System.getLogger(DiscoveryResource.class.getName());
-    private static final int MOST_NAMES_IN_LOG = 5;
+    private static final int MAX_NAMES_IN_LOG = 5;
 
     /** For the braces and keys around the services. */
     private static final int OUTER_BYTES = 100;
@@ -111,7 +111,7 @@ public final class DiscoveryResource {
                     "the discovery reply for '" + principal + "' lacks instances of " + services.size()
                             + " services, such as "
                             + services.stream()
-                                    .limit(MOST_NAMES_IN_LOG)
+                                    .limit(MAX_NAMES_IN_LOG)
                                     .map(Name::leaf)
                                     .toList() + ": " + why);
         }

@@ -18,7 +18,7 @@ import java.util.Map;
  * Threading: one event loop.
  */
 final class ServiceJsonCache {
-    private static final long MOST_BYTES = new MemoryBudget(Runtime.getRuntime().maxMemory()).encodedServicesBytes();
+    private static final long MAX_BYTES = new MemoryBudget(Runtime.getRuntime().maxMemory()).encodedServicesBytes();
 
     /** The objects of an entry and its name. They are most of what an empty service takes. */
     private static final int ENTRY_BYTES = 200;
@@ -64,7 +64,7 @@ final class ServiceJsonCache {
     private void remember(Name name, Encoded encoded) {
         Encoded former = recent.put(name, encoded);
         bytes += encoded.heapBytes() - (former == null ? 0 : former.heapBytes());
-        for (Iterator<Encoded> oldest = recent.values().iterator(); bytes > MOST_BYTES; oldest.remove()) {
+        for (Iterator<Encoded> oldest = recent.values().iterator(); bytes > MAX_BYTES; oldest.remove()) {
             bytes -= oldest.next().heapBytes();
         }
     }

@@ -77,10 +77,10 @@ final class ServiceRead {
     void changed(long since, long waitMs, long maxStaleMs, Consumer<Answer> reply) {
         exchange.turn().watches(problem -> failed.accept(null, problem));
         over = false;
-        endWait =
-                exchange.caller().watch(() -> view.watch(name.leaf(), () -> exchange.guard(() -> look(since, reply))));
+        endWait = exchange.caller()
+                .watch(() -> view.watch(name.leaf(), () -> exchange.guard(() -> replyIfChanged(since, reply))));
         endTimer = source.after(Math.max(1, waitMs), () -> show(since, maxStaleMs, reply));
-        look(since, reply);
+        replyIfChanged(since, reply);
     }
 
     /** Only the revision of the answer counts, so the leader need not describe the cell. */
@@ -88,7 +88,7 @@ final class ServiceRead {
         return maxStaleMs == Input.Called.LINEARIZABLE ? Input.Called.LINEARIZABLE_HERE : maxStaleMs;
     }
 
-    private void look(long since, Consumer<Answer> reply) {
+    private void replyIfChanged(long since, Consumer<Answer> reply) {
         if (!over && view.isReady() && view.hasChangedSince(name.leaf(), since)) {
             show(since, Long.MAX_VALUE, reply);
         }

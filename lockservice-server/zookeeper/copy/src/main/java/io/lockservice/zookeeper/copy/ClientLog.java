@@ -11,7 +11,7 @@ import java.util.logging.Logger;
 
 /** ZooKeeper's client tells only its log why it cannot connect. This keeps those reasons, and prints nothing. */
 final class ClientLog extends Handler {
-    private static final int MOST_REASONS = 3;
+    private static final int MAX_REASONS = 3;
 
     /** Loggers forget their settings unless something refers to them. */
     private static final List<Logger> LOGGERS =
@@ -50,7 +50,7 @@ final class ClientLog extends Handler {
     public void publish(LogRecord entry) {
         Throwable thrown = entry.getThrown();
         Failure.haltIfHeapIsFull(thrown);
-        if (thrown != null && REASONS.size() < MOST_REASONS) {
+        if (thrown != null && REASONS.size() < MAX_REASONS) {
             String reason = rootCause(thrown);
             // These follow every other reason.
             if (!reason.matches("(EndOfStream|\\w*ClosedChannel)Exception.*")) {

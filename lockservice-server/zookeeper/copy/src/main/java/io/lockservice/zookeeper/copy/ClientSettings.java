@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** The logins and the TLS of one side, from the files that its programs have already. */
 final class ClientSettings {
     /** The longest reply. It is below the length that the first bytes of a TLS server would mean to a client without TLS. */
-    private static final int MOST_REPLY_BYTES = 320 << 20;
+    private static final int MAX_REPLY_BYTES = 320 << 20;
 
     private static final String KAFKA_HOST_CHECK = "zookeeper.ssl.endpoint.identification.algorithm";
 
@@ -64,7 +64,7 @@ final class ClientSettings {
         }
         // Only this socket has TLS, and it sends many requests with one system call.
         config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
-        config.setProperty(ZKClientConfig.JUTE_MAXBUFFER, String.valueOf(MOST_REPLY_BYTES));
+        config.setProperty(ZKClientConfig.JUTE_MAXBUFFER, String.valueOf(MAX_REPLY_BYTES));
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, String.valueOf(jaas != null));
         if (jaas != null) {
             readJaas(jaas);

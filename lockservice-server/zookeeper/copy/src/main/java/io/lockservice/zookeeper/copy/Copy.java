@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** One run of the command. After an {@link Interruption} it begins again, and finds less to do. */
 final class Copy {
     /** How often in a row a run may be interrupted without getting further. */
-    private static final int MOST_STALLS = 5;
+    private static final int MAX_STALLS = 5;
 
     record Options(boolean isDry, boolean isFinal, boolean overwrites) {}
 
@@ -53,7 +53,7 @@ final class Copy {
                 return;
             } catch (Interruption interruption) {
                 progress.end();
-                if (++stalls > MOST_STALLS) {
+                if (++stalls > MAX_STALLS) {
                     throw Failure.of(
                             "The copy gets no further: " + interruption.getMessage()
                                     + ". The server's log may say why. ZooKeeper ends a connection if a request is above its jute.maxbuffer.");

@@ -30,7 +30,7 @@ final class TargetProbes {
     /** No znode has this version, so a write that expects it changes nothing. */
     private static final int NO_VERSION = Integer.MIN_VALUE;
 
-    private static final int MOST_NAMES_AT_ONCE = 256;
+    private static final int MAX_NAMES_AT_ONCE = 256;
     private static final byte[] NO_DATA = {};
 
     private final Ensemble target;
@@ -75,7 +75,7 @@ final class TargetProbes {
             AtomicBoolean isAccepted = new AtomicBoolean();
             for (int count = 1;
                     largestFirst.hasNext() && !isAccepted.get();
-                    count = Math.min(2 * count, MOST_NAMES_AT_ONCE)) {
+                    count = Math.min(2 * count, MAX_NAMES_AT_ONCE)) {
                 for (int i = 0; i < count && largestFirst.hasNext(); i++) {
                     String path = largestFirst.next();
                     window.start(
