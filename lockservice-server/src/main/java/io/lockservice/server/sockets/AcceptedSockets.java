@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>Threading: any thread.
  */
 public final class AcceptedSockets {
-    /** The replicas of one process share its files. */
+    /** The replicas of one process share its file descriptors. */
     public static final AcceptedSockets OF_PROCESS = new AcceptedSockets(FileBudget.OF_PROCESS.sockets());
 
     private static final long SWEEP_NANOS = 1_000_000_000;
@@ -28,7 +28,7 @@ public final class AcceptedSockets {
     /** Counts a new socket until it closes. Returns false if there are too many; then close it. */
     public synchronized boolean admit(Channel socket) {
         if (System.nanoTime() - sweptNanos > SWEEP_NANOS) {
-            // Netty tells no listener if it closes a socket that has no loop yet.
+            // Netty notifies no listener if it closes a socket that has no loop yet.
             open.removeIf(each -> !each.isOpen());
             sweptNanos = System.nanoTime();
         }

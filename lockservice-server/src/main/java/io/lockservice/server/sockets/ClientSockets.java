@@ -21,9 +21,9 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Moves the sockets of a port from the replica's loop to socket loops, which end with their Vert.x instance. */
+/** Moves the sockets of a port from the replica's loop to socket loops, which terminate with their Vert.x instance. */
 public final class ClientSockets {
-    /** The replica's loop could not keep more of them busy. */
+    /** The replica's loop could not keep more socket loops busy. */
     private static final int MAX_LOOPS = 8;
 
     private final int loopCount;
@@ -53,7 +53,7 @@ public final class ClientSockets {
      * Opens a port. Call it on the replica's loop, whose Vert.x has a {@link SocketTransport}. Close the server if this fails.
      *
      * @param listen opens a server that has no TLS of its own, and no HTTP/2
-     * @param readBytes the most that one connection reads at a time
+     * @param readBytes the maximum size of one read
      * @param tls null for no TLS
      */
     public static <T> Future<T> listen(Supplier<Future<T>> listen, int readBytes, @Nullable PortTls tls) {
@@ -108,7 +108,7 @@ public final class ClientSockets {
     }
 
     /**
-     * Completes once each socket loop has tried its writes and read its sockets again, and the ports have got the results. Call it on the
+     * Completes once each socket loop has tried its writes and read its sockets again, and the ports have received the results. Call it on the
      * replica's loop.
      */
     public static Future<?> awaitTurn(Vertx vertx) {

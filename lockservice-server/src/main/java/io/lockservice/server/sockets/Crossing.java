@@ -34,7 +34,7 @@ final class Crossing {
     /** Only {@link #from} uses this. */
     private List<Runnable> gathered = new ArrayList<>();
 
-    /** The rest of the batch that has begun. Only {@link #to} uses this while it runs. */
+    /** The remaining tasks of the current batch. Only {@link #to} uses this while it runs. */
     private Iterator<Runnable> begun = Collections.emptyIterator();
 
     Crossing(EventLoop from, EventLoop to) {
@@ -55,7 +55,7 @@ final class Crossing {
         }
     }
 
-    /** The same for a task that takes over {@code buffer}. The buffer is released if the other loop ends first. */
+    /** The same for a task that takes over {@code buffer}. The buffer is released if the other loop terminates first. */
     void add(Object buffer, Runnable task) {
         add(new WithBuffer(buffer, task));
     }
@@ -91,7 +91,7 @@ final class Crossing {
         }
     }
 
-    /** Drops the tasks for a loop that has ended, with all its connections. */
+    /** Drops the tasks for a loop that has terminated and closed its connections. */
     private void dropBatches() {
         for (List<Runnable> batch = batches.poll(); batch != null; batch = batches.poll()) {
             batch.forEach(Crossing::drop);

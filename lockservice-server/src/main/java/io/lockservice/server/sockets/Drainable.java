@@ -4,7 +4,7 @@ package io.lockservice.server.sockets;
 public interface Drainable {
     /**
      * Asks the client to leave, or closes the connection if the client does not understand such a request. The replica calls this
-     * repeatedly, from the turn of this connection until the connection has closed.
+     * repeatedly, from the time when this connection is due to be drained until it has closed.
      *
      * @return whether the replica should still wait for this connection
      */

@@ -3,9 +3,9 @@ package io.lockservice.server.sockets;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
-/** The division of the files that a process may open. A replica stops if its journal cannot open one, so clients never get them all. */
+/** Divides the file descriptors of the process. A replica exits if its journal cannot open a file, so clients never get all descriptors. */
 public record FileBudget(int files) {
-    /** Java has raised the soft limit to the hard one by now. */
+    /** The JVM has already raised the soft limit to the hard limit. */
     public static final FileBudget OF_PROCESS = new FileBudget(limitOfProcess());
 
     private static final int MIN_OWN_FILES = 256;
@@ -34,7 +34,7 @@ public record FileBudget(int files) {
         return checkFiles() * 5 / 6;
     }
 
-    /** For all that the ports for clients have accepted, see {@link AcceptedSockets}. */
+    /** For all sockets that the client ports have accepted, see {@link AcceptedSockets}. */
     int sockets() {
         return files - ownFiles() - checkFiles();
     }

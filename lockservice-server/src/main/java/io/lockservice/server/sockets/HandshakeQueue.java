@@ -11,39 +11,41 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The TLS handshakes of one socket loop that have bytes to work on. The loop serves its open connections between any few steps. A crowd
- * slows down while the signatures or the replica's loop are behind. So it gets in as fast as heartbeats and keep-alives allow, however cheap
- * its handshakes are, and the rest of it waits here. It keeps a share, because after a failover the holders are the crowd.
+ * Schedules the TLS handshakes of one socket loop that have received data. The loop serves its established connections between batches of
+ * handshake steps.
  *
- * <p>Handshakes that have begun go before new ones, so that a crowd gets in one by one instead of timing out together.
+ * <p>A burst of connections is throttled while the signature threads or the replica's event loop lag, so that handshakes do not delay
+ * heartbeats and keep-alives. A throttled burst still makes progress, because after a failover the burst consists of lock holders.
+ *
+ * <p>Handshakes in progress have priority over new handshakes, so that clients connect one after another instead of timing out together.
  *
  * <p>Threading: the socket loop.
  */
 final class HandshakeQueue {
-    /** The most steps in one iteration of the loop, and the most computations that wait for {@link #computer}. */
+    /** The maximum number of steps in one iteration of the loop, and of computations that wait for {@link #computer}. */
     static final int AT_ONCE = 4;
 
-    /** The most connections that the replica's loop has yet to take over. */
+    /** The maximum number of connections that wait for the replica's loop to take them over. */
     static final int ARRIVING = 16;
 
-    /** The replica's loop is behind if it needs longer for a connection. That is a small part of the time between two heartbeats. */
+    /** The replica's loop lags if it takes longer to take over a connection. This is a small part of the heartbeat interval. */
     static final long BEHIND_NANOS = 40_000_000;
 
-    /** After a connection has needed longer, only {@link #AT_ONCE} may arrive. Keep-alives wait behind them and their first requests. */
+    /** After a longer takeover, only {@link #AT_ONCE} connections may wait, because keep-alives queue behind their first requests. */
     static final long FAR_BEHIND_NANOS = 1_000_000_000;
 
-    /** While a crowd pauses, one new handshake still begins in this time. */
+    /** While a burst is throttled, one new handshake still starts in each such interval. */
     static final long SHARE_NANOS = 20_000_000;
 
-    private static final long LONGEST_REST_NANOS = 250_000_000;
+    private static final long MAX_PAUSE_NANOS = 250_000_000;
 
-    /** The most handshakes that await their client's answer. Checking an answer costs much more than asking for it. */
+    /** The maximum number of handshakes that wait for the client's response. Verifying that response is the expensive step. */
     static final int UNANSWERED = 64;
 
-    /** A slow or silent client stops counting after this time, so that it keeps nobody out. */
+    /** After this time a slow or silent client no longer counts towards that limit, so that it cannot block other clients. */
     private static final long ANSWER_MS = 250;
 
-    /** A machine has this many for each socket loop. */
+    /** The number of cores for each socket loop. */
     static final int CORES = 2;
 
     private final EventLoop loop;
@@ -52,11 +54,11 @@ final class HandshakeQueue {
     private final Deque<Runnable> begun = new ArrayDeque<>();
     private final WaitingLine fresh;
 
-    /** When each connection left that the replica's loop has yet to take over. */
+    /** The hand-over times of the connections that the replica's loop has not yet taken over. */
     private final Deque<Long> arriving = new ArrayDeque<>();
 
-    private int mostArriving = ARRIVING;
-    private int rests;
+    private int maxArriving = ARRIVING;
+    private int pauses;
     private int unanswered;
     private int computations;
     private boolean isShareDue = true;
@@ -69,7 +71,7 @@ final class HandshakeQueue {
         this.computer = Executors.newFixedThreadPool(CORES, threads);
     }
 
-    /** Runs {@code step} in its turn. */
+    /** Queues {@code step}. */
     void add(Runnable step, boolean hasBegun) {
         if (hasBegun) {
             begun.add(step);
@@ -107,37 +109,37 @@ final class HandshakeQueue {
         });
     }
 
-    /** A connection is on its way to the replica's loop. */
+    /** Records that a connection was handed to the replica's loop. */
     void handedOver() {
         arriving.add(nanoClock.getAsLong());
     }
 
-    /** The replica's loop has the oldest of them. If it was behind, a crowd leaves it the cores for as long again. */
+    /** Records that the replica's loop has taken over the oldest connection. If the loop lagged, a burst pauses for as long as that lag. */
     void takenOver() {
         long tookNanos = nanoClock.getAsLong() - arriving.remove();
-        mostArriving = tookNanos > FAR_BEHIND_NANOS ? AT_ONCE : Math.min(ARRIVING, mostArriving + 1);
+        maxArriving = tookNanos > FAR_BEHIND_NANOS ? AT_ONCE : Math.min(ARRIVING, maxArriving + 1);
         if (tookNanos > BEHIND_NANOS) {
-            rests++;
-            var unused = loop.schedule(this::rested, Math.min(tookNanos, LONGEST_REST_NANOS), TimeUnit.NANOSECONDS);
+            pauses++;
+            var unused = loop.schedule(this::endPause, Math.min(tookNanos, MAX_PAUSE_NANOS), TimeUnit.NANOSECONDS);
         }
         plan();
     }
 
-    private void rested() {
-        rests--;
+    private void endPause() {
+        pauses--;
         plan();
     }
 
     private boolean canRunStep() {
         boolean hasStep = !begun.isEmpty() || (fresh.size() > 0 && unanswered < UNANSWERED && !isPaused());
-        return hasStep && computations < AT_ONCE && arriving.size() < mostArriving;
+        return hasStep && computations < AT_ONCE && arriving.size() < maxArriving;
     }
 
     private boolean isPaused() {
-        boolean isCrowd = begun.size() + fresh.size() > ARRIVING;
+        boolean isBurst = begun.size() + fresh.size() > ARRIVING;
         boolean isBehind =
-                rests > 0 || (!arriving.isEmpty() && nanoClock.getAsLong() - arriving.getFirst() > BEHIND_NANOS);
-        return isCrowd && isBehind && !isShareDue;
+                pauses > 0 || (!arriving.isEmpty() && nanoClock.getAsLong() - arriving.getFirst() > BEHIND_NANOS);
+        return isBurst && isBehind && !isShareDue;
     }
 
     private void plan() {

@@ -5,25 +5,25 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * The new connections without TLS of one socket loop, in the order of their arrival. The replica's loop gets only a window of them at a time.
- * They never pause as in the {@link HandshakeQueue}: they take no cores while they wait, and a proxy may open one for each keep-alive.
+ * Queues the new plaintext connections of one socket loop in arrival order, and limits how many wait for the replica's loop. Unlike the
+ * {@link HandshakeQueue}, this queue never pauses: a waiting connection uses no CPU time, and a proxy may open one for each keep-alive.
  *
  * <p>Threading: the socket loop.
  */
 final class PlainQueue {
-    /** The most connections that the replica's loop has yet to take over. */
+    /** The maximum number of connections that wait for the replica's loop to take them over. */
     static final int ARRIVING = 128;
 
     private final Executor afterReplica;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int arriving;
 
-    /** {@code afterReplica} runs a task once the replica's loop has taken over all that it has got. */
+    /** {@code afterReplica} runs a task once the replica's loop has taken over all connections that were handed to it. */
     PlainQueue(Executor afterReplica) {
         this.afterReplica = afterReplica;
     }
 
-    /** Runs {@code handOver} in its turn. */
+    /** Queues {@code handOver}. */
     void add(Runnable handOver) {
         waiting.add(handOver);
         handOverWaiting();
@@ -40,7 +40,7 @@ final class PlainQueue {
         }
     }
 
-    /** Call it after the loop has ended. Each hand-over then closes its socket, which no loop has. */
+    /** Call this after the loop has terminated. Each hand-over then closes its socket, which is not registered with any loop. */
     void close() {
         waiting.forEach(Runnable::run);
         waiting.clear();

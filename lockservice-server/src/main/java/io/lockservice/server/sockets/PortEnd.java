@@ -20,22 +20,22 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a port has in place of a client's socket. It behaves like a socket with small buffers: the {@link SocketEnd} stops reading when the
+ * The channel that a port uses in place of a client's socket. It behaves like a socket with small buffers: the {@link SocketEnd} stops reading when the
  * port does, and writes stay incomplete while the client does not read.
  *
  * <p>Threading: the replica's loop, unless a method says otherwise.
  */
 final class PortEnd extends AbstractChannel {
-    /** The socket is not read while this much is on its way to the port. */
+    /** Reading from the socket pauses while this many bytes are in transit to the port. */
     private static final int UNREAD_BYTES = 4 << 10;
 
-    /** Writes complete at once while no more than this is on its way to the socket. A usual reply then crosses only one way. */
+    /** Writes complete immediately while at most this many bytes are in transit to the socket. A typical response then needs no callback. */
     private static final int UNWRITTEN_BYTES = 32 << 10;
 
     /** With {@link #UNWRITTEN_BYTES}, this adds up to the 64 KiB after which a channel of Netty is full. */
     private static final WriteBufferWaterMark FULL = new WriteBufferWaterMark(16 << 10, 32 << 10);
 
-    /** What each buffer counts beside its bytes. */
+    /** The overhead that is counted for each buffer. */
     private static final int BUFFER_BYTES = 256;
 
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
@@ -60,7 +60,7 @@ final class PortEnd extends AbstractChannel {
     /** How many writes at the head of Netty's outbound buffer have crossed and wait for the socket. */
     private int awaitedWrites;
 
-    /** The other writes in that buffer, which shows only its first. */
+    /** The other writes in that buffer, which exposes only its first entry. */
     private final Queue<Object> unpassed = new ArrayDeque<>(1);
 
     private boolean hasInputEnded;
@@ -82,7 +82,7 @@ final class PortEnd extends AbstractChannel {
 
     // Reading
 
-    /** The socket loop asks this before it reads on. */
+    /** The socket loop calls this before each read. */
     boolean wantsBytes() {
         return isOpen && !isPaused && unreadBytes.get() < UNREAD_BYTES;
     }
@@ -163,7 +163,7 @@ final class PortEnd extends AbstractChannel {
 
     // Closing
 
-    /** The client sends nothing more, but may still read the reply that is under way. */
+    /** The client sends nothing more, but may still read the pending response. */
     void inputEnded() {
         hasInputEnded = true;
         if (awaitedWrites == 0) {
@@ -171,7 +171,7 @@ final class PortEnd extends AbstractChannel {
         }
     }
 
-    /** The client has left, or the socket has failed with {@code cause}. */
+    /** The client has disconnected, or the socket has failed with {@code cause}. */
     void ended(@Nullable Throwable cause) {
         if (isOpen && cause != null) {
             pipeline().fireExceptionCaught(cause);
@@ -181,7 +181,7 @@ final class PortEnd extends AbstractChannel {
         }
     }
 
-    /** A port that does not wait for its writes wants their memory back. */
+    /** A port that does not wait for its writes needs their buffers released. */
     @Override
     protected void doClose() {
         isOpen = false;
@@ -192,11 +192,11 @@ final class PortEnd extends AbstractChannel {
             return;
         }
         loop.toSockets().add(socket::cutOff);
-        // The port gives that memory to the next reply at once, and one step of the replica can make many.
+        // The port reuses that memory immediately, and one step of the replica can produce many responses.
         loop.toSockets().send();
     }
 
-    // What else Netty asks of a channel
+    // The remaining methods of a Netty channel
 
     @Override
     public ChannelConfig config() {

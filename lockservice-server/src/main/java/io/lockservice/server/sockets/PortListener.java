@@ -72,7 +72,7 @@ final class PortListener extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** Until this turn, the client's requests have waited in the operating system. */
+    /** Until this runs, the client's requests wait in the kernel's buffers. */
     private void openPlain(Channel socket, SocketLoop loop) {
         if (loop.thread().isShuttingDown()) {
             socket.unsafe().closeForcibly();

@@ -3,7 +3,7 @@ package io.lockservice.server.sockets;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
 /**
- * How much a socket reads in one iteration of its loop. The size grows while a client sends much. It is small while the replica's loop is
+ * How much a socket reads in one iteration of its loop. The size grows while a client sends much data. It is small while the replica's loop is
  * behind, so that large requests wait in the operating system and keep-alives still pass.
  */
 final class ReadSizes extends DefaultMaxMessagesRecvByteBufAllocator {

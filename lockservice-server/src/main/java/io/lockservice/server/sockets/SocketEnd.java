@@ -17,12 +17,12 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes what a socket receives to its {@link PortEnd}, and writes what that sends.
+ * Passes what a socket receives to its {@link PortEnd}, and writes what the port sends.
  *
  * <p>Threading: the socket loop.
  */
 final class SocketEnd extends ChannelInboundHandlerAdapter {
-    /** How long a client may take for the last bytes of a closed connection, if the operating system has no room for them. */
+    /** How long a client may take for the last bytes of a closed connection, if the send buffer is full. */
     private static final long LINGER_SECONDS = 30;
 
     private final Channel socket;
@@ -38,7 +38,7 @@ final class SocketEnd extends ChannelInboundHandlerAdapter {
 
     /** Creates the other end, which {@code server} gets on the replica's loop. {@code tls} is null without TLS. */
     void open(@Nullable SSLSession tls, Consumer<PortEnd> server) {
-        // A client such as nc ends its direction after the request, and still expects the reply.
+        // A client such as nc half-closes the connection after the request, and still expects the response.
         socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         PortEnd opened = new PortEnd(this, loop, socket.localAddress(), socket.remoteAddress(), tls);
         opened.config().setAllocator(socket.alloc());
@@ -94,7 +94,7 @@ final class SocketEnd extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** {@code written} runs once the operating system has the message. A write that fails ends the connection instead. */
+    /** {@code written} runs once the operating system has the message. A write that fails closes the connection instead. */
     void write(Object message, Runnable written) {
         socket.write(message).addListener(outcome -> {
             if (outcome.isSuccess()) {

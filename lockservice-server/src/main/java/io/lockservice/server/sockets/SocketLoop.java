@@ -16,9 +16,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * One thread for sockets, and what its connections share.
  *
- * @param afterReplica runs a task on this loop, once the replica's loop has done all that has crossed, and read its sockets again
+ * @param afterReplica runs a task on this loop, once the replica's loop has run all tasks sent to it, and read its sockets again
  * @param arrived the connections that the replica's loop has yet to take over after their handshakes
- * @param unreadBytes what all its connections have received and their ports have not got yet
+ * @param unreadBytes the bytes that its connections have received and not yet delivered to their ports
  */
 record SocketLoop(
         EventLoop thread,
@@ -59,7 +59,7 @@ record SocketLoop(
         afterReplica.execute(handshakes::takenOver);
     }
 
-    /** One task takes all, because a loop that gets little CPU time would have used up its turn after two or three. */
+    /** One task takes over all connections, because a loop with little CPU time would exhaust its time slice after two or three tasks. */
     private void takeOverAll() {
         for (Runnable next = arrived.poll(); next != null; next = arrived.poll()) {
             next.run();
@@ -75,7 +75,7 @@ record SocketLoop(
         return read.future();
     }
 
-    /** Writes the last replies, closes all sockets and ends the threads. Call it on the replica's loop. */
+    /** Writes the last replies, closes all sockets and stops the threads. Call it on the replica's loop. */
     Future<Void> close() {
         Promise<Void> ended = Promise.promise();
         toSockets.add(() -> thread.shutdownGracefully(0, 1, TimeUnit.SECONDS).addListener(done -> {

@@ -83,7 +83,7 @@ public class SocketTransport implements Transport, io.vertx.core.spi.transport.T
         return usual.datagramChannelFactory();
     }
 
-    /** Vert.x has only this one, with a type that Netty wants to replace. */
+    /** Vert.x offers only this method, whose type Netty has deprecated. */
     @Override
     @SuppressWarnings("deprecation")
     public DatagramChannel datagramChannel(InternetProtocolFamily family) {

@@ -8,8 +8,8 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 
 /**
- * Treats TLS's {@code close_notify} as Netty treats the end of a socket's input. Some clients leave TCP open until they get the answer, and
- * their requests must not go on waiting meanwhile.
+ * Treats TLS's {@code close_notify} as Netty treats the end of a socket's input. Some clients leave TCP open until they receive the server's alert, and
+ * their requests must be cancelled in the meantime.
  */
 final class TlsGoodbye extends ChannelInboundHandlerAdapter {
     @Override

@@ -23,18 +23,18 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS handshake of one connection. It holds the client's bytes until their turn in the {@link HandshakeQueue}.
+ * The TLS handshake of one connection. It buffers the client's data until the {@link HandshakeQueue} schedules it.
  *
  * <p>Threading: the socket loop.
  */
 final class TlsHandshake extends ChannelInboundHandlerAdapter {
-    /** A client has this long for its first byte, and again for its handshake. Its waits for a turn do not count. */
+    /** A client has this long for its first byte, and again for its handshake. Time in the queue does not count. */
     private static final long TIMEOUT_MS = 30_000;
 
     /** After the end of its input, a handshake has this long to finish with the bytes that have arrived. */
     private static final long AFTER_INPUT_MS = 3_000;
 
-    /** Reading goes on up to this size, so that a client that gives up is noticed before its turn. */
+    /** Reading continues up to this size, so that a client that disconnects while it is queued is noticed. */
     private static final int HELD_BYTES = 4 << 10;
 
     private final Channel socket;
@@ -52,7 +52,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     private @Nullable ByteBuf held;
     private @Nullable SslHandler tls;
 
-    /** Takes one of the {@code places} until the handshake has ended. */
+    /** Holds one of the {@code places} until the handshake has finished. */
     TlsHandshake(
             Channel socket, SocketLoop loop, PortTls port, Semaphore places, Consumer<@Nullable SSLSession> onSuccess) {
         this.socket = socket;
@@ -81,7 +81,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         end();
     }
 
-    /** Gives back its place and its turn. */
+    /** Releases the handshake's permit, and removes the handshake from the queue. */
     void end() {
         if (held != null) {
             loop.handshakes().remove(step);
@@ -109,7 +109,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         close();
     }
 
-    /** With TLS 1.3, a client can send its request and end its direction before this side has finished the handshake. */
+    /** With TLS 1.3, a client can send its request and half-close the connection before this side has finished the handshake. */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
@@ -167,7 +167,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
     private SslHandler begin(ChannelHandlerContext context) {
         SslHandler handler = port.context().get().newHandler(socket.alloc(), this::compute);
-        // Netty's timeout would count the waits for a turn.
+        // Netty's timeout would count the time in the queue.
         handler.setHandshakeTimeoutMillis(0);
         if (!port.joinsWrites()) {
             handler.setWrapDataSize(0);
@@ -190,7 +190,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
         return handler;
     }
 
-    /** A client of TLS 1.2 could ask for further handshakes, which would not wait for their turn. */
+    /** A client of TLS 1.2 could ask for further handshakes, which would bypass the queue. */
     private void compute(Runnable task) {
         if (tls != null && tls.handshakeFuture().isDone()) {
             throw new RejectedExecutionException("this port does not renegotiate TLS; open a new connection");

@@ -8,18 +8,18 @@ import java.util.function.LongSupplier;
 /**
  * The order in which new TLS handshakes begin.
  *
- * <p>The oldest goes first. After a failover that is a holder without a connection. Behind it are the hedged requests of connected
- * clients, which leave the line when their own replica answers.
+ * <p>The oldest handshake starts first. After a failover, it belongs to a lock holder that has no connection. Later handshakes are often
+ * probes of connected clients, which cancel them when their own replica responds.
  *
  * <p>Threading: the socket loop.
  */
 final class WaitingLine {
-    /** One of so many turns goes to the other end of the line. So a health probe that comes after a crowd need not wait for all of it. */
+    /** Every n-th handshake is taken from the other end of the queue, so that a health check does not wait behind a whole burst. */
     static final int TURNS = 4;
 
     /**
-     * After this wait the latest goes first, because a client with the default timeout is about to give up. The oldest keeps one turn,
-     * because it may have a longer timeout.
+     * After this wait the newest handshake starts first, because a client with the default timeout is about to give up. The oldest
+     * handshake still gets every n-th turn, because its client may have a longer timeout.
      */
     static final long LONG_WAIT_NANOS = 6_000_000_000L;
 
