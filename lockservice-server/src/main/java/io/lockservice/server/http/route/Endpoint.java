@@ -82,11 +82,20 @@ final class Endpoint {
 
     private void refuse(Exchange exchange) {
         exchange.header("Allow", allowed());
-        String advice = exchange.method().equals(HttpMethod.DELETE) && prefix.equals("/v1/files")
-                ? "DELETE /v1/nodes" + exchange.path().substring(prefix.length())
-                : allowed();
         throw new ProblemException(
-                ProblemCode.METHOD_NOT_ALLOWED, exchange.method().name() + " is not allowed here; use " + advice);
+                ProblemCode.METHOD_NOT_ALLOWED,
+                exchange.method().name() + " is not allowed here; use " + advice(exchange));
+    }
+
+    /** Names the route that the caller probably meant, or else the methods of this path. */
+    private String advice(Exchange exchange) {
+        HttpMethod method = exchange.method();
+        if (method.equals(HttpMethod.DELETE) && prefix.equals("/v1/files")) {
+            return "DELETE /v1/nodes" + exchange.path().substring(prefix.length());
+        } else if (first.path().equals("/v1/services/{service}")) {
+            return (method.equals(HttpMethod.DELETE) ? "DELETE " : "PUT ") + exchange.path() + "/INSTANCE_ID";
+        }
+        return allowed();
     }
 
     private String allowed() {

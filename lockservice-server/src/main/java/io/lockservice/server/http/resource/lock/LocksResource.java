@@ -4,6 +4,7 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
@@ -151,7 +152,13 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
         } else if (!tokens.isEmpty()) {
             throw Replies.badField("token", "token is for a forced release; add force=true, or leave it out");
         }
-        exchange.session().require();
+        if (!exchange.session().exists()) {
+            // The usual advice, to open a session, would not help: a new session does not hold the lock.
+            throw new ProblemException(
+                    ProblemCode.SESSION_REQUIRED,
+                    "only the holder can release a lock: send DELETE to the path in the field release of your grant,"
+                            + " or name the holder's session in the header Lockservice-Session");
+        }
         Replies.command(
                 exchange,
                 new Request.Release(name),
