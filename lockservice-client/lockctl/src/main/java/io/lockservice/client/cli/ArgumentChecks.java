@@ -2,6 +2,7 @@ package io.lockservice.client.cli;
 
 import java.util.List;
 import java.util.Set;
+import picocli.CommandLine;
 import picocli.CommandLine.IExecutionStrategy;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -17,6 +18,9 @@ final class ArgumentChecks implements IExecutionStrategy {
     public int execute(ParseResult parsed) {
         refuseLostCharacters(parsed);
         refuseEmptyFileNames(parsed);
+        if (parsed.asCommandLineList().stream().anyMatch(CommandLine::isUsageHelpRequested)) {
+            Help.layOut(parsed.commandSpec().commandLine());
+        }
         return new RunLast().execute(parsed);
     }
 

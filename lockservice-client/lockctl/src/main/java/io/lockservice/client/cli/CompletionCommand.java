@@ -13,7 +13,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "completion",
         description = {
-            "Prints a completion script for bash and zsh. Load it with `source <(lockctl completion)`.",
+            "Prints a shell completion script for bash and zsh.",
+            "  source <(lockctl completion)",
             "In zsh, first run `autoload -U +X bashcompinit && bashcompinit`."
         })
 final class CompletionCommand implements Callable<Integer> {

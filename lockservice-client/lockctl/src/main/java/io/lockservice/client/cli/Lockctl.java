@@ -54,7 +54,9 @@ import io.lockservice.client.cli.tree.ImportCommand;
 import io.lockservice.text.SystemText;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
@@ -68,7 +70,7 @@ import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
@@ -77,11 +79,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The command {@code lockctl} with all its subcommands. Every run creates a new one. */
 @Command(
         name = "lockctl",
-        description = "Reads and changes a lockservice cell. `lockctl COMMAND --help` describes each command.",
-        footer = {
-            "",
-            "Exit status: 0 done, 1 refused (for example: not found), 2 invalid command line, 3 cell unreachable."
-        },
+        description = "The command line client of lockservice, a distributed lock and name service.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         versionProvider = Lockctl.Version.class,
@@ -90,61 +88,11 @@ final class Lockctl {
     private static final int INTERRUPTED = 130;
     private static final String[] VERSION = {"--version"};
 
-    private static final String[] EXIT_STATUSES = {
-        ExitStatus.DONE + ":Done.",
-        ExitStatus.REFUSED
-                + ":Refused, for example because a lock is held or a quota is used up. Or something failed on this machine.",
-        ExitStatus.USAGE + ":The command line is invalid.",
-        ExitStatus.UNREACHABLE
-                + ":The cell is unreachable or has no leader, or a proxy or another cell answered instead. If a change may"
-                + " have been made, the message says `may have been executed`.",
-        "4:`acl check` has warnings, or a replica did not answer it.",
-        ExitStatus.HELD + ":Others have the lock that `acquire` asks for.",
-        ExitStatus.LOST + ":The HOLD of `renew` or `release` no longer has its lock.",
-        "126:The command of `lock` or `register` cannot be run.",
-        ExitStatus.COMMAND_NOT_FOUND + ":The command of `lock` or `register` does not exist.",
-        "128+N:The signal with the number N has stopped lockctl. Ctrl-C gives 130."
-    };
-
-    /** The commands in the order of the help, without {@code completion}, which needs all others. */
-    private static final List<String> COMMANDS = List.of(
-            "status",
-            "ls",
-            "cat",
-            "put",
-            "edit",
-            "rm",
-            "mkdir",
-            "stat",
-            "watch",
-            "export",
-            "import",
-            "history",
-            "diff",
-            "rollback",
-            "acl",
-            "lock",
-            "elect",
-            "acquire",
-            "renew",
-            "release",
-            "locks",
-            "sessions",
-            "services",
-            "drain",
-            "resolve",
-            "register",
-            "deregister",
-            "render",
-            "members",
-            "transfer",
-            "may-stop",
-            "upgrade",
-            "backup",
-            "bench",
-            "whoami",
-            "token",
-            "certs");
+    /** The commands without {@code completion}, which needs all others. */
+    private static final List<String> COMMANDS = Help.GROUPS.stream()
+            .flatMap(group -> group.commands().stream())
+            .filter(name -> !name.equals("completion"))
+            .toList();
 
     /** The commands and subcommands that only read, and so have {@link StaleOption}. */
     private static final Set<String> READING = Set.of(
@@ -162,6 +110,7 @@ final class Lockctl {
             "sessions",
             "services",
             "resolve",
+            "members",
             "members list",
             "backup",
             "whoami");
@@ -185,8 +134,9 @@ final class Lockctl {
      *
      * @param encoding the character set from which the arguments were decoded
      */
-    static int run(Console console, String[] arguments, @Nullable String encoding) {
+    static int run(Console console, String[] given, @Nullable String encoding) {
         Lockctl root = new Lockctl(console);
+        String[] arguments = withoutShorthand(given);
         CommandLine line = root.line(arguments);
         Arguments split;
         try {
@@ -211,6 +161,23 @@ final class Lockctl {
         return status;
     }
 
+    /** Replaces {@code help}, {@code version} and {@code health}, which other tools have as commands. */
+    private static String[] withoutShorthand(String[] arguments) {
+        List<String> words = new ArrayList<>(List.of(arguments));
+        List<String> shorthands = List.of("help", "version", "health");
+        // Describing the options costs startup time, and most command lines have no such word.
+        String word = Collections.disjoint(words, shorthands)
+                ? null
+                : Arguments.command(CommandSpec.forAnnotatedObject(new CellOptions()), shorthands, words);
+        if ("help".equals(word)) {
+            words.remove(word);
+            words.add("--help");
+        } else if (word != null) {
+            words.set(words.indexOf(word), word.equals("health") ? "status" : "--version");
+        }
+        return words.toArray(String[]::new);
+    }
+
     /**
      * Describes the command line to picocli. Describing all commands takes longer than most of them run, so the others are left
      * out if the arguments clearly name one.
@@ -224,11 +191,6 @@ final class Lockctl {
             COMMANDS.forEach(each -> line.addSubcommand(command(each)));
             line.addSubcommand(new CompletionCommand(console));
         }
-        // Set here, because the commands would inherit the list from the annotation.
-        line.getCommandSpec()
-                .usageMessage()
-                .exitCodeListHeading("%nAll exit statuses:%n")
-                .exitCodeList(UsageMessageSpec.keyValuesMap(EXIT_STATUSES));
         offerStale(line, "");
         Failures failures = new Failures();
         return line.setCaseInsensitiveEnumValuesAllowed(true)
@@ -300,7 +262,7 @@ final class Lockctl {
             case "deregister" -> new DeregisterCommand(shell);
             case "render" -> new RenderCommand(shell);
             case "members" ->
-                new CommandLine(new MembersCommand())
+                new CommandLine(new MembersCommand(shell))
                         .addSubcommand(new MembersCommand.ListMembers(shell))
                         .addSubcommand(new MembersCommand.Add(shell))
                         .addSubcommand(new MembersCommand.Promote(shell))

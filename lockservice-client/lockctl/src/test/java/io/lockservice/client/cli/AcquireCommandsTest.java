@@ -94,6 +94,7 @@ class AcquireCommandsTest extends CommandTest {
 
         try (Running stopped = new Running(cell.urls(), acquire())) {
             stopped.awaitNote("waiting for " + NAME);
+            stopped.awaitNote("the wait is unlimited, use --wait");
             awaitWaiters(NAME, 1);
         }
         assertEquals(List.of(holder), sessions());

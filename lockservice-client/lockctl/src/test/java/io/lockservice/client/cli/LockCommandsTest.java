@@ -107,6 +107,7 @@ class LockCommandsTest extends CommandTest {
 
             try (Running third = start("lock", "--permits", "2", NAME, "--", "sh", "-c", "exit 7")) {
                 third.awaitNote("waiting for " + NAME);
+                third.awaitNote("the wait is unlimited, use --wait");
                 run("release", "--force", permit[0]).done();
                 assertEquals(143, second.status());
                 assertEquals(7, third.status());

@@ -26,13 +26,8 @@ class LockctlReferenceTest {
                     + ReferencePage.sentence(summary) + " |\n");
             sections.append(CommandReference.sections(command, "##"));
         });
-        StringBuilder statuses = new StringBuilder("| status | meaning |\n| --- | --- |\n");
-        lockctl.usageMessage()
-                .exitCodeList()
-                .forEach((status, meaning) -> statuses.append("| " + status + " | " + meaning + " |\n"));
         PAGE.expect("index", index);
         PAGE.expect("options", CommandReference.arguments(lockctl));
-        PAGE.expect("exit statuses", statuses);
         String commands = sections.toString();
         StringBuilder frequent = new StringBuilder();
         for (String option : List.of("--stale", "--reason TEXT")) {

@@ -180,6 +180,13 @@ class NodeCommandsTest extends CommandTest {
     }
 
     @Test
+    void aWatchSaysThatTheTimeoutDoesNotEndIt() throws Exception {
+        try (Running watch = new Running(cell.urls(), "watch", "--timeout", "3", "/ls/local/x")) {
+            watch.awaitNote("the watch continues: --timeout limits only the time to reach the cell");
+        }
+    }
+
+    @Test
     @LockServiceTest
     void aWatchContinuesAtAnotherReplicaWithoutAGap() throws Exception {
         put("x", "put", "-p", "/ls/local/w/a").done();

@@ -44,6 +44,12 @@ class UsageTest {
                     nosuch                                    | there is no command 'nosuch'
                     get /ls/local/x                           | you may mean `cat`
                     unlock /ls/local/x                        | you may mean `release`
+                    stauts                                    | you may mean `status`
+                    lokc /ls/local/x                          | you may mean `lock`
+                    LS                                        | you may mean `ls`
+                    snapshot save x                           | you may mean `backup`
+                    leader                                    | you may mean `status`
+                    defrag                                    | there is no command 'defrag'; see
                     members remov 1                           | you may mean `remove`
                     whoami x                                  | is one argument too many
                     lock /ls/local/x --wiat 30 -- true        | Unknown option: '--wiat'
@@ -146,7 +152,6 @@ class UsageTest {
                     acl rule --remove --all a /ls/local/x     | takes no ACLs
                     sessions --end                            | needs a SESSION or --principal
                     sessions --end --principal=               | --principal needs a name
-                    members                                   | Missing required subcommand
                     members add 4                             | --host
                     members remove four                       | Invalid value
                     bench --clients 0                         | --clients must be 1 to 256
@@ -189,6 +194,8 @@ class UsageTest {
     @ValueSource(
             strings = {
                 "status",
+                "health",
+                "members",
                 "ls",
                 "watch /ls/local/x",
                 "backup /tmp/never-written",
@@ -249,6 +256,31 @@ class UsageTest {
         ran.done();
         assertTrue(ran.out().contains("Exit status: 0 done"), ran::out);
         assertFalse(ran.out().contains("\u001b"), "colour only where it is asked for");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "help, --help",
+        "help acl add, acl add --help",
+        "--timeout 1 help lock, lock --help",
+        "version, --version"
+    })
+    void helpAndVersionAreCommandsToo(String command, String options) {
+        assertEquals(run(options.split(" ")).done(), run(command.split(" ")).done());
+    }
+
+    @Test
+    void theHelpFitsOneScreenAndBeginsWithLocks() {
+        String help = run("--help").done().out();
+        assertTrue(help.lines().count() <= 36, help);
+        assertTrue(help.contains("Commands:\n  Locks and elections  lock elect"), help);
+    }
+
+    @Test
+    void theHelpOfACommandHasAnExampleThenOptionsThenDetails() {
+        String help = run("lock", "--help").done().out();
+        assertTrue(
+                help.matches("(?s).*Acquires a lock.*Example:\n  lockctl lock .*--min-hold=.*LOCKSERVICE_RUN.*"), help);
     }
 
     @Test

@@ -25,9 +25,11 @@ import picocli.CommandLine.Command;
 /** {@code lockctl acl check}: shows who has access to what, and warns of what an operator should change. */
 @Command(
         name = "check",
-        description =
-                "Shows who has access to what, and which callers come without credentials. The exit status is 4 if"
-                        + " there are warnings.")
+        description = {
+            "Shows who has access to what, and which callers connect without credentials. The exit status is 4 if"
+                    + " there are warnings.",
+            "  lockctl acl check"
+        })
 public final class CheckCommand extends CellCommand {
     /** Not the status of a refusal, so that scripts can tell a cell with warnings from a check that failed. */
     private static final int WARNINGS = 4;

@@ -15,10 +15,14 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "strict",
         aliases = "close",
-        description =
-                "Turns on strict ACLs in a cell that an earlier version has created: without an ACL, only"
-                        + " operators then write ACL files, and only they and a node's creator set its ACLs. This finishes the"
-                        + " upgrade, so no member can be downgraded. Read `lockctl acl check` first. The name `close` is deprecated.")
+        description = {
+            "Enables strict ACLs in a cell that an earlier version created.",
+            "  lockctl acl strict",
+            "With strict ACLs and no ACL on a node, only operators can write ACL files, and only operators and"
+                    + " the node's creator can set its ACLs. This command finishes the upgrade, so no member can be"
+                    + " downgraded afterwards. Read the output of `lockctl acl check` first. The alias `close` is"
+                    + " deprecated."
+        })
 public final class CloseCommand extends CellCommand {
     @Mixin
     private final ReasonOption reason = new ReasonOption();

@@ -67,7 +67,12 @@ public abstract class ListingCommand extends CellCommand {
     }
 
     /** {@code lockctl acl add}: adds principals to an ACL. */
-    @Command(name = "add", description = "Adds principals to an ACL, and creates its file if there is none.")
+    @Command(
+            name = "add",
+            description = {
+                "Adds principals to an ACL, and creates the ACL's file if it does not exist.",
+                "  lockctl acl add shop-team alice bob"
+            })
     public static final class Add extends ListingCommand {
         @Parameters(
                 index = "1..*",
@@ -102,8 +107,12 @@ public abstract class ListingCommand extends CellCommand {
     /** {@code lockctl acl remove}: removes principals from an ACL. */
     @Command(
             name = "remove",
-            description = "Removes principals from an ACL. They keep their locks and handles until"
-                    + " `lockctl sessions --principal PRINCIPAL --end`.")
+            description = {
+                "Removes principals from an ACL.",
+                "  lockctl acl remove shop-team bob",
+                "The principals keep their locks and handles until you run `lockctl sessions --principal PRINCIPAL"
+                        + " --end`."
+            })
     public static final class Remove extends ListingCommand {
         @Parameters(
                 index = "1..*",

@@ -24,7 +24,7 @@ final class RightsOptions {
     @Option(
             names = "--all",
             paramLabel = "ACL",
-            description = "the ACL for each right that no other option names; a,b stands for both ACLs")
+            description = "the ACL for each permission that no other option names; a,b means both ACLs")
     private @Nullable String all;
 
     @Option(names = "--read", paramLabel = "ACL", description = "who may read, and find services")
@@ -41,7 +41,7 @@ final class RightsOptions {
             names = "--no-acl",
             split = ",",
             paramLabel = "RIGHT",
-            description = "read, write or change get no ACL, which opens read and write to everybody")
+            description = "removes the ACL for read, write or change, which opens read and write to everyone")
     private List<String> without = List.of();
 
     /** Returns the ACLs of a node by the names of the rights. */

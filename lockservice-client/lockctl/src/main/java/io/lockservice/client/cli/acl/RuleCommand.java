@@ -24,8 +24,11 @@ import picocli.CommandLine.Parameters;
 /** {@code lockctl acl rule}: binds ACLs to names. */
 @Command(
         name = "rule",
-        description = "Gives ACLs to all nodes at and below these names, now and whenever one is created."
-                + " A more specific rule wins. `lockctl acl check` lists the rules.")
+        description = {
+            "Applies ACLs to all existing and future nodes at and below the given names.",
+            "  lockctl acl rule --all shop-team /ls/local/shop",
+            "The most specific rule applies. `lockctl acl check` lists the rules."
+        })
 public final class RuleCommand extends CellCommand {
     @Parameters(
             index = "0..*",

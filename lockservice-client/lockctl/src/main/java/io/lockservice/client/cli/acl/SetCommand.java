@@ -30,7 +30,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl acl set}: sets the ACLs of a node. */
-@Command(name = "set", description = "Sets the ACLs of a node. Rights that you do not name stay as they are.")
+@Command(
+        name = "set",
+        description = {
+            "Sets the ACLs of a node. Permissions that you do not name are unchanged.",
+            "  lockctl acl set --write shop-team /ls/local/shop/config"
+        })
 public final class SetCommand extends CellCommand {
     private static final int ATTEMPTS = 50;
     private static final Set<ProblemCode> NO_CHILDREN = Set.of(ProblemCode.NOT_A_DIRECTORY, ProblemCode.NO_SUCH_NODE);
@@ -40,7 +45,9 @@ public final class SetCommand extends CellCommand {
 
     @Option(
             names = {"-r", "--recursive"},
-            description = "also sets the nodes below it that have no rule; in one step if you name all three rights")
+            description =
+                    "also sets the ACLs of the nodes below it that have no rule; in one step if you name all three"
+                            + " permissions")
     private boolean recursive;
 
     @Mixin

@@ -18,7 +18,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl acl show}: shows the ACLs of a node. */
-@Command(name = "show", description = "Shows the ACLs of a node, and whom they list.")
+@Command(
+        name = "show",
+        description = {
+            "Shows the ACLs of a node, and the principals that they list.",
+            "  lockctl acl show /ls/local/shop/config"
+        })
 public final class ShowCommand extends CellCommand {
     private static final Set<ProblemCode> UNREADABLE = Set.of(ProblemCode.PERMISSION_DENIED, ProblemCode.NOT_A_FILE);
 

@@ -22,12 +22,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "backup",
         description = {
-            "Downloads a backup of the running cell. An existing FILE is replaced only after the new backup is complete."
-                    + " If it takes long, standard error shows the progress. lockservice-server.jar restores backups.",
-            "The download goes to lockctl-NUMBER.part. Only you can read the file. --timeout limits"
-                    + " only the search for a replica. If that replica fails or is silent for 40 s, lockctl asks the"
-                    + " next one. It tries three times, or once for each address if that is more. "
-                    + "If FILE is - and it has already written bytes, it fails instead."
+            "Downloads a backup of the running cell.",
+            "  lockctl backup cell.backup",
+            "An existing FILE is replaced only after the new backup is complete. During a long download, progress"
+                    + " is printed to standard error. To restore a backup, use `lockservice-server.jar`.",
+            "The download is written to lockctl-NUMBER.part, which only you can read. --timeout limits only the"
+                    + " search for a replica. If that replica fails or sends nothing for 40 s, lockctl tries the next"
+                    + " replica. lockctl makes three attempts, or one for each address if that is more. If FILE is - and"
+                    + " lockctl has already written data, it fails instead of retrying."
         })
 public final class BackupCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "FILE", description = "the file to write, or - for standard output")

@@ -21,9 +21,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench",
         description = {
-            "Measures the speed of the cell from this machine. Each client sends one operation after the other. Uses a"
-                    + " directory of its own, which it deletes at the end. Do not run it on a cell that others need.",
-            "A new JVM is much slower, so compare only runs with the same --warm, against a warm cell."
+            "Measures the throughput and latency of the cell from this machine. Do not run it against a"
+                    + " production cell.",
+            "  lockctl bench --workload write --clients 64",
+            "Each client sends one operation at a time. The benchmark uses its own directory, which it deletes at"
+                    + " the end. A new JVM is much slower, so compare only runs with the same --warm, against a warmed-up"
+                    + " cell."
         })
 public final class BenchCommand extends CellCommand {
     private static final int MAX_CLIENTS = 256;

@@ -31,10 +31,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "certs",
         description = {
-            "Creates a certificate authority (CA), and certificates for the replicas and clients of a cell. Works without a cell.",
-            "Without --replica and --client, it creates them for three replicas on this machine and a client named operator.",
-            "Files that exist stay as they are. Keep authority.key secret and away from the replicas: with it, anybody can create"
-                    + " certificates for any name."
+            "Creates a certificate authority (CA), and certificates for the replicas and clients of a cell. Needs"
+                    + " no running cell.",
+            "  lockctl certs --replica lock-1 --replica lock-2 --replica lock-3 --client operator",
+            "Without --replica and --client, the command creates certificates for three replicas on this machine"
+                    + " and for a client named operator.",
+            "Existing files are not overwritten. Keep authority.key secret, and do not copy it to the replicas:"
+                    + " anyone who has this key can create certificates for any name."
         })
 public final class CertsCommand implements Callable<Integer> {
     private static final int MAX_DAYS = 3_650;
@@ -54,7 +57,7 @@ public final class CertsCommand implements Callable<Integer> {
             names = "--dir",
             paramLabel = "DIR",
             converter = NamedPath.class,
-            description = "where the files are; default certs")
+            description = "the directory for the files; default certs")
     private Path directory = Path.of("certs");
 
     @Option(

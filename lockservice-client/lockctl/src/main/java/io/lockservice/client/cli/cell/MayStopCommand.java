@@ -27,8 +27,11 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "may-stop",
-        description =
-                "Says whether the cell goes on writing if a replica stops now. The exit status is 0 for yes, and 1 for no.")
+        description = {
+            "Checks whether the cell can still accept writes if a replica stops now. The exit status is 0 for"
+                    + " yes, and 1 for no.",
+            "  lockctl may-stop 2 --wait 1m"
+        })
 public final class MayStopCommand extends CellCommand {
     private static final long PAUSE_MS = 1_000;
 
@@ -43,14 +46,15 @@ public final class MayStopCommand extends CellCommand {
     @Option(
             names = "--wait",
             paramLabel = "DURATION",
-            description = "asks again for this long until the answer is yes; default: 0")
+            description = "retries for this long until the answer is yes; default: 0")
     private double waitSeconds;
 
     @Option(
             names = "--settle",
             paramLabel = "DURATION",
             description =
-                    "says yes only after the answer has been yes for this long, so that a restarted replica gets its clients back; default: 0")
+                    "succeeds only after the answer has been yes for this long, so that clients can return to a restarted"
+                            + " replica; default: 0")
     private double settleSeconds;
 
     public MayStopCommand(Shell shell) {

@@ -13,13 +13,28 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl members}: the parent of the commands that list and change the replicas. */
-@Command(name = "members", description = "Lists, adds and removes replicas of a running cell, and changes their roles.")
-public final class MembersCommand {
+@Command(
+        name = "members",
+        description = {
+            "Lists, adds and removes the replicas of a running cell, and changes their roles. Without a"
+                    + " subcommand, lists the replicas.",
+            "  lockctl members"
+        })
+public final class MembersCommand extends CellCommand {
     /** Creates the command without its subcommands, which {@code Lockctl} adds. */
-    public MembersCommand() {}
+    public MembersCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    protected int run(LockServiceClient client) throws InterruptedException {
+        return new ListMembers(shell()).run(client);
+    }
 
     /** {@code lockctl members list}: lists the replicas. */
-    @Command(name = "list", description = "Lists the replicas.")
+    @Command(
+            name = "list",
+            description = {"Lists the replicas.", "  lockctl members list"})
     public static final class ListMembers extends CellCommand {
         public ListMembers(Shell shell) {
             super(shell);
@@ -39,9 +54,11 @@ public final class MembersCommand {
     /** {@code lockctl members add}: adds a replica. */
     @Command(
             name = "add",
-            description =
-                    "Adds a replica. It votes as soon as it has caught up, unless it is an observer. Start it with"
-                            + " --join and an empty data directory.")
+            description = {
+                "Adds a replica. Start the new replica with --join and an empty data directory.",
+                "  lockctl members add 4 --host lock-4 --bus 7400 --http 7300",
+                "The replica becomes a voter as soon as it has caught up, unless it is an observer."
+            })
     public static final class Add extends CellCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "the id of the new replica")
         private int id;
@@ -53,13 +70,24 @@ public final class MembersCommand {
                 description = "host name or IP address for the other replicas")
         private String host = "";
 
-        @Option(names = "--bus", required = true, paramLabel = "PORT", description = "its port for the other replicas")
+        @Option(
+                names = "--bus",
+                required = true,
+                paramLabel = "PORT",
+                description = "the new replica's port for traffic between replicas")
         private int bus;
 
-        @Option(names = "--http", required = true, paramLabel = "PORT", description = "port of its HTTP API")
+        @Option(
+                names = "--http",
+                required = true,
+                paramLabel = "PORT",
+                description = "the port of the new replica's HTTP API")
         private int http;
 
-        @Option(names = "--observer", description = "it has the whole state and serves clients, but gets no vote")
+        @Option(
+                names = "--observer",
+                description =
+                        "adds an observer, which replicates the whole state and serves clients, but does not vote")
         private boolean observer;
 
         @Mixin
@@ -82,7 +110,12 @@ public final class MembersCommand {
     }
 
     /** {@code lockctl members promote}: makes an observer a voter. */
-    @Command(name = "promote", description = "Makes an observer a voter. It must answer, and keep up with the log.")
+    @Command(
+            name = "promote",
+            description = {
+                "Promotes an observer to a voter. The observer must be reachable, and up to date with the log.",
+                "  lockctl members promote 4"
+            })
     public static final class Promote extends CellCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "the id of the observer")
         private int id;
@@ -108,7 +141,11 @@ public final class MembersCommand {
     /** {@code lockctl members demote}: makes a voter an observer. */
     @Command(
             name = "demote",
-            description = "Makes a voter an observer. A majority of the other voters must answer. A leader hands over.")
+            description = {
+                "Demotes a voter to an observer. A majority of the other voters must be reachable. A leader first"
+                        + " transfers its leadership.",
+                "  lockctl members demote 4"
+            })
     public static final class Demote extends CellCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "the id of the voter")
         private int id;
@@ -132,7 +169,12 @@ public final class MembersCommand {
     }
 
     /** {@code lockctl members remove}: removes a replica. */
-    @Command(name = "remove", description = "Removes a replica. Its process then stops.")
+    @Command(
+            name = "remove",
+            description = {
+                "Removes a replica from the cell. The replica's process then exits.",
+                "  lockctl members remove 4"
+            })
     public static final class Remove extends CellCommand {
         @Parameters(index = "0", paramLabel = "ID", description = "the id of the replica")
         private int id;
@@ -140,7 +182,8 @@ public final class MembersCommand {
         @Option(
                 names = "--force",
                 description =
-                        "removes it even if the running replicas are then not a majority; the cell stops until they are")
+                        "removes the replica even if the running replicas then lack a quorum; the cell is unavailable until"
+                                + " they have a quorum")
         private boolean force;
 
         @Mixin

@@ -25,8 +25,12 @@ import picocli.CommandLine.Command;
 /** {@code lockctl status}: shows the leader, the replicas and how many more of them may fail. */
 @Command(
         name = "status",
-        description =
-                "Shows the leader, which replica hears which, and how many more may fail. Without a leader, shows what each replica knows.")
+        description = {
+            "Shows the leader, the connectivity between replicas, and how many more replicas can fail.",
+            "  lockctl status",
+            "If there is no leader, the command shows the state that each replica reports. `lockctl health` is an"
+                    + " alias."
+        })
 public final class StatusCommand extends CellCommand {
 
     public StatusCommand(Shell shell) {

@@ -25,9 +25,12 @@ import picocli.CommandLine.Parameters;
 /** {@code lockctl token}: creates a static token. Needs no cell. */
 @Command(
         name = "token",
-        description =
-                "Creates a token with which PRINCIPAL can authenticate. Prints it once: the cell stores only its hash,"
-                        + " in the file that security.tokens names.")
+        description = {
+            "Creates a bearer token with which PRINCIPAL can authenticate.",
+            "  lockctl token shop --add-to tokens.txt",
+            "The token is printed only once. The cell stores only its hash, in the file that security.tokens"
+                    + " names."
+        })
 public final class TokenCommand implements Callable<Integer> {
     private static final int TOKEN_BYTES = 24;
 

@@ -16,7 +16,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl transfer}: transfers the leadership to another replica. */
-@Command(name = "transfer", description = "Moves leadership to another replica. No session or lock is lost.")
+@Command(
+        name = "transfer",
+        description = {"Transfers leadership to another replica. No session or lock is lost.", "  lockctl transfer 2"})
 public final class TransferCommand extends CellCommand {
     private static final long POLL_INTERVAL_MS = 50;
 

@@ -14,7 +14,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code lockctl upgrade}: the parent of the command that finishes an upgrade. */
-@Command(name = "upgrade", description = "Finishes an upgrade of the cell.")
+@Command(
+        name = "upgrade",
+        description = {"Manages an upgrade of the cell.", "  lockctl upgrade finish"})
 public final class UpgradeCommand {
     /** Creates the command without its subcommand, which {@code Lockctl} adds. */
     public UpgradeCommand() {}
@@ -22,9 +24,10 @@ public final class UpgradeCommand {
     /** {@code lockctl upgrade finish}: enables all features, and rules out a downgrade. */
     @Command(
             name = "finish",
-            description =
-                    "Lets the cell use every feature of the version that all members run. After this no member can"
-                            + " be downgraded.")
+            description = {
+                "Enables all features of the version that every member runs. Afterwards, no member can be downgraded.",
+                "  lockctl upgrade finish"
+            })
     public static final class Finish extends CellCommand {
         @Mixin
         private final ReasonOption reason = new ReasonOption();

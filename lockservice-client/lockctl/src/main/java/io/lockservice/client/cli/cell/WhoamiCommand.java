@@ -12,7 +12,10 @@ import picocli.CommandLine.Command;
 /** {@code lockctl whoami}: shows the user's principal. */
 @Command(
         name = "whoami",
-        description = "Shows your principal, and whether you are an operator. The principal is your name in ACLs.")
+        description = {
+            "Shows your principal, which is your name in ACLs, and whether you are an operator.",
+            "  lockctl whoami"
+        })
 public final class WhoamiCommand extends CellCommand {
     public WhoamiCommand(Shell shell) {
         super(shell);

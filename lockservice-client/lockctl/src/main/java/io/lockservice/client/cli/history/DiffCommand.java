@@ -30,8 +30,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "diff",
         description = {
-            "Shows line by line how a file or directory has changed.",
-            "With --stale, the diff of a directory can miss a file whose versions are all gone."
+            "Shows how a file or directory has changed, line by line.",
+            "  lockctl diff /ls/local/app/config --from 1h",
+            "With --stale, the diff of a directory can miss a file whose versions have all been dropped."
         })
 public final class DiffCommand extends PastCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "a file or directory, which may have been deleted")
@@ -43,7 +44,10 @@ public final class DiffCommand extends PastCommand {
             description = Moments.FORMS + "; default just before the last change")
     private @Nullable String givenFrom;
 
-    @Option(names = "--to", paramLabel = Moments.LABEL, description = "the same forms; default now")
+    @Option(
+            names = "--to",
+            paramLabel = Moments.LABEL,
+            description = "a revision or a time, as for --from; default: now")
     private @Nullable String givenTo;
 
     /** What a name held. {@code kind} is null for nothing. */

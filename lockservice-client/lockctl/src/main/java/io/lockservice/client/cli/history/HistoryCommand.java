@@ -26,7 +26,10 @@ import picocli.CommandLine.Parameters;
 /** {@code lockctl history}: lists versions. Its subcommands decide what is kept. */
 @Command(
         name = "history",
-        description = "Lists the versions of a file, or the changes in a directory, the newest first.")
+        description = {
+            "Lists the versions of a file, or the changes in a directory, newest first.",
+            "  lockctl history /ls/local/app/config"
+        })
 public final class HistoryCommand extends PastCommand {
     private static final String NONE = "-";
 
@@ -97,7 +100,12 @@ public final class HistoryCommand extends PastCommand {
     }
 
     /** {@code lockctl history rules}: lists the rules. */
-    @Command(name = "rules", description = "Lists which names keep a history, and how much.")
+    @Command(
+            name = "rules",
+            description = {
+                "Lists the retention rules: which names keep a history, and how much.",
+                "  lockctl history rules"
+            })
     public static final class Rules extends PastCommand {
         public Rules(Shell shell) {
             super(shell);
@@ -124,22 +132,29 @@ public final class HistoryCommand extends PastCommand {
     /** {@code lockctl history keep}: sets or removes a rule. */
     @Command(
             name = "keep",
-            description =
-                    "Sets how much history each file at and below a name keeps. The cell drops the rest for good.")
+            description = {
+                "Sets how much history each file at and below a name retains. The cell permanently drops older"
+                        + " versions.",
+                "  lockctl history keep /ls/local/app --versions 20 --for 30d"
+            })
     public static final class Keep extends PastCommand {
         @Parameters(index = "0", paramLabel = "NAME", description = "a directory or file")
         private String name = "";
 
-        @Option(names = "--versions", paramLabel = "N", description = "how many earlier versions; 0 keeps none")
+        @Option(
+                names = "--versions",
+                paramLabel = "N",
+                description = "the number of earlier versions to retain; 0 retains none")
         private @Nullable Integer versions;
 
         @Option(
                 names = "--for",
                 paramLabel = "DURATION",
-                description = "how long a version stays after it was replaced, such as 12h or 30d; default no limit")
+                description =
+                        "how long a version is retained after it was replaced, such as 12h or 30d; default: no limit")
         private @Nullable String duration;
 
-        @Option(names = "--inherit", description = "removes the rule of this name, so that the one above it counts")
+        @Option(names = "--inherit", description = "removes the rule of this name, so that the parent's rule applies")
         private boolean inherits;
 
         @Mixin
@@ -183,7 +198,12 @@ public final class HistoryCommand extends PastCommand {
     }
 
     /** {@code lockctl history erase}: drops the earlier versions of a file. */
-    @Command(name = "erase", description = "Drops all earlier versions of a file for good. Its current content stays.")
+    @Command(
+            name = "erase",
+            description = {
+                "Permanently deletes all earlier versions of a file. The current content is kept.",
+                "  lockctl history erase /ls/local/app/password"
+            })
     public static final class Erase extends PastCommand {
         @Parameters(index = "0", paramLabel = "NAME", description = "a file, which may have been deleted")
         private String name = "";

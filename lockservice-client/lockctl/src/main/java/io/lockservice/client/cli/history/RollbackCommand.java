@@ -30,18 +30,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "rollback",
         description = {
-            "Gives a file or directory the contents of a past moment. That is a new write, which can be undone"
-                    + " too. It overwrites no change that somebody makes meanwhile.",
-            "One transaction holds 500 changes with 1 MiB together. A larger rollback first prints a warning,"
-                    + " and how to undo it. One rollback covers up to 50,000 names with a history. It keeps a"
-                    + " newer node whose lock is in use, and "
-                    + "leaves alone the names below NAME whose own rule keeps no history."
-                    + ""
-                    + " A dry run lists up to 1,000 changes, and does not check quotas.",
-            "A moment means just after that revision or millisecond. A time without a zone is in this"
-                    + " machine's zone, and today if it has no date. Ages, such as 1h30m or '2 days ago', use this"
-                    + " machine's clock. lockctl refuses a date without a time, a time in the future, and a local time"
-                    + " that a change of the clocks has left out or repeated."
+            "Restores a file or directory to its contents at an earlier revision or time.",
+            "  lockctl rollback /ls/local/app/config --to previous",
+            "A rollback is a new write, so it can be undone too. It never overwrites a concurrent change.",
+            "One transaction holds 500 changes with a total of 1 MiB. A larger rollback first prints a warning,"
+                    + " and how to undo it. One rollback covers up to 50,000 names with a history. It keeps a newer node"
+                    + " whose lock is in use, and skips the names below NAME whose own rule retains no history. A dry run"
+                    + " lists up to 1,000 changes, and does not check quotas.",
+            "--to selects the state just after that revision or millisecond. A time without a zone is in this"
+                    + " machine's time zone, and a time without a date means today. Relative times, such as 1h30m or '2 days"
+                    + " ago', use this machine's clock. lockctl rejects a date without a time, a time in the future, and a"
+                    + " local time that is skipped or repeated by a daylight saving change."
         })
 public final class RollbackCommand extends PastCommand {
     private static final String PREVIOUS = "previous";
@@ -75,7 +74,7 @@ public final class RollbackCommand extends PastCommand {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "does not ask at a terminal before it deletes NAME itself")
+            description = "does not ask for confirmation before it deletes NAME itself")
     private boolean isConfirmed;
 
     public RollbackCommand(Shell shell) {

@@ -25,10 +25,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "acquire",
         description = {
-            "Acquires a lock for later steps of a script, and prints the HOLD that `lockctl renew` and `lockctl release` take.",
-            "Nothing renews the lease for you, and nothing stops your work when it ends. For a single command, use `lockctl lock`.",
-            "A wait goes on through outages of the cell. If --wait ends in one, the status is 3. After the end of --wait, Ctrl-C or TERM,"
-                    + " lockctl leaves the queue. If it is killed or cannot reach the cell, it may still get the lock, until the lease ends at the latest."
+            "Acquires a lock for later steps of a script. Prints a HOLD, which you pass to `lockctl renew` and"
+                    + " `lockctl release`.",
+            "  hold=$(lockctl acquire /ls/local/app/deploy --lease 10m --wait 5m)",
+            "The lease is not renewed automatically, and your script is not stopped when the lease expires. To"
+                    + " run a single command under a lock, use `lockctl lock`.",
+            "The wait continues through outages of the cell. If --wait expires during an outage, the exit status"
+                    + " is 3. When --wait expires, or on Ctrl-C or TERM, lockctl leaves the queue. If lockctl is killed or"
+                    + " cannot reach the cell, it may still be granted the lock, which then stays held until the lease"
+                    + " expires."
         })
 public final class AcquireCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "the name of the lock")
@@ -38,7 +43,9 @@ public final class AcquireCommand extends CellCommand {
             names = "--lease",
             required = true,
             paramLabel = "SECONDS",
-            description = "how long the lock lasts after the grant and after each renewal, such as 10m; at most a day")
+            description =
+                    "the TTL: how long the lock is held after the grant and after each renewal, such as 10m; at most a"
+                            + " day")
     private double leaseSeconds;
 
     @Option(
@@ -47,7 +54,9 @@ public final class AcquireCommand extends CellCommand {
             description = "how long to wait for the lock; 0 does not wait; default: no limit")
     private double waitSeconds = LockCommand.LONGEST_WAIT_SECONDS;
 
-    @Option(names = "--shared", description = "shares the lock with others that also use --shared")
+    @Option(
+            names = "--shared",
+            description = "acquires the lock in shared mode, together with other clients that use --shared")
     private boolean shared;
 
     @Option(
@@ -59,7 +68,7 @@ public final class AcquireCommand extends CellCommand {
     @Option(
             names = "--lock-delay",
             paramLabel = "SECONDS",
-            description = "how long nobody else can get the lock if the lease runs out; default 0")
+            description = "how long no other client can acquire the lock after the lease expires; default 0")
     private double lockDelaySeconds;
 
     @Option(
@@ -71,7 +80,7 @@ public final class AcquireCommand extends CellCommand {
     @Option(
             names = {"-E", "--conflict-exit-code"},
             paramLabel = "STATUS",
-            description = "the exit status if somebody else still has the lock when --wait is over; default 5")
+            description = "the exit status if another client still holds the lock when --wait expires; default 5")
     private int conflictStatus = ExitStatus.HELD;
 
     public AcquireCommand(Shell shell) {

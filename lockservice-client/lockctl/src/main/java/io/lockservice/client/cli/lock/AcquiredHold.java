@@ -22,7 +22,7 @@ final class AcquiredHold {
     @Option(
             names = "--lost-exit-code",
             paramLabel = "STATUS",
-            description = "the exit status if HOLD no longer has its lock; default 6")
+            description = "the exit status if the lock of HOLD is no longer held; default 6")
     private int lostStatus = ExitStatus.LOST;
 
     /** Sends the call for the hold {@code given}, or else for that in the environment. Returns the exit status. */

@@ -13,14 +13,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "elect",
         description = {
-            "Takes part in an election until it is stopped. While it leads, it runs COMMAND.",
-            "The leader is the holder of the lock NAME. COMMAND gets the same environment as with `lockctl lock`, and is"
-                    + " stopped before another candidate can lead. After that, lockctl is a candidate again. If the cell is"
-                    + " unreachable, also at the start, lockctl waits.",
-            "If COMMAND ends with status 0, lockctl leads on and restarts it. If it fails or cannot be started, lockctl"
-                    + " hands over, pauses, and joins the end of the queue. Both pauses grow to half a minute if"
-                    + " COMMAND keeps ending within 10 s. Whenever the leadership ends, lockctl first stops what"
-                    + " COMMAND has left in the background."
+            "Campaigns in a leader election until it is stopped, and runs COMMAND while it is the leader.",
+            "  lockctl elect /ls/local/app/primary -- ./scheduler",
+            "The leader is the holder of the lock NAME. COMMAND gets the same environment as with `lockctl lock`,"
+                    + " and is stopped before another candidate can become the leader. lockctl then campaigns again. If the"
+                    + " cell is unreachable, even at startup, lockctl waits.",
+            "If COMMAND exits with status 0, lockctl remains the leader and restarts COMMAND. If COMMAND fails or"
+                    + " cannot be started, lockctl resigns, pauses, and joins the end of the queue. Both pauses grow to"
+                    + " half a minute if COMMAND keeps exiting within 10 s. Whenever the leadership ends, lockctl first"
+                    + " stops the background processes that COMMAND has left.",
+            "For signals, see docs/reference/lockctl.md."
         })
 public final class ElectCommand extends CellCommand {
     @Mixin
@@ -28,7 +30,9 @@ public final class ElectCommand extends CellCommand {
 
     @Option(
             names = "--restart-in-place",
-            description = "leads on if COMMAND fails, and restarts it; lockctl ends if COMMAND cannot be started")
+            description =
+                    "remains the leader if COMMAND fails, and restarts COMMAND; lockctl exits if COMMAND cannot be"
+                            + " started")
     private boolean restartsInPlace;
 
     public ElectCommand(Shell shell) {

@@ -67,7 +67,9 @@ final class Hold implements AutoCloseable {
 
     /** Waits for the lock. A {@code limit} of null is none. */
     void acquire(LockWait.Wanted wanted, @Nullable Duration limit) throws InterruptedException {
-        LockWait.Wanted noted = Duration.ZERO.equals(limit) ? wanted : NotedRequests.of(wanted, notes, "waiting");
+        LockWait.Wanted noted = Duration.ZERO.equals(limit)
+                ? wanted
+                : NotedRequests.of(wanted, notes, "waiting", limit == null ? NotedRequests.UNLIMITED : "");
         try {
             use(shell.await(client.loop().call(() -> {
                 LockWait wait = new LockWait(sessions, noted, limit, notes);

@@ -31,7 +31,7 @@ final class HoldOptions {
     @Option(
             names = "--lease",
             paramLabel = "SECONDS",
-            description = "how long the cell keeps the lock if it hears nothing from lockctl; default 12")
+            description = "the TTL: how long the cell keeps the lock without a keep-alive from lockctl; default 12")
     private double leaseSeconds = 12;
 
     @Option(
@@ -44,7 +44,8 @@ final class HoldOptions {
     @Option(
             names = "--stop-timeout",
             paramLabel = "SECONDS",
-            description = "time between TERM and KILL while the lock is safe; default 30, or --grace if you give that")
+            description =
+                    "time between TERM and KILL while the lock is still held; default 30, or --grace if that is given")
     private @Nullable Double stopSeconds;
 
     @Option(
@@ -56,7 +57,7 @@ final class HoldOptions {
     @Option(
             names = "--lock-delay",
             paramLabel = "SECONDS",
-            description = "how long nobody else can get the lock if the lease runs out; default 0")
+            description = "how long no other client can acquire the lock after the lease expires; default 0")
     private double lockDelaySeconds;
 
     @Mixin

@@ -61,7 +61,8 @@ final class Leader implements Campaign.Work {
     }
 
     private void begin(LockWait.Wanted lock) {
-        LockWait.Wanted noted = NotedRequests.of(lock, hold.notes(), "a candidate");
+        LockWait.Wanted noted =
+                NotedRequests.of(lock, hold.notes(), "a candidate", "; a candidate waits until it is stopped");
         Campaign campaign = new Campaign(hold.sessions(), noted, Campaign.EndsAt.REFUSAL, this, hold.notes());
         hold.beforeRelease(() -> {
             won.future().onSuccess(turn -> turn.term().ends("lockctl stops"));
@@ -119,7 +120,9 @@ final class Leader implements Campaign.Work {
     /** The command may have ended because it has learned of a loss first. What it has left behind stays guarded during the question. */
     private boolean stillLeads(HeldLock lock) throws InterruptedException {
         Future<Boolean> isValid = lock.check();
-        for (long waitedMs = 0; waitedMs < CHECK_MS && !isValid.isComplete() && hold.isUsable(); waitedMs += POLL_INTERVAL_MS) {
+        for (long waitedMs = 0;
+                waitedMs < CHECK_MS && !isValid.isComplete() && hold.isUsable();
+                waitedMs += POLL_INTERVAL_MS) {
             hold.pause(POLL_INTERVAL_MS);
         }
         return hold.isUsable() && !Boolean.FALSE.equals(isValid.result());

@@ -53,7 +53,9 @@ final class LeasedWait implements AutoCloseable {
             if (limitMs == 0 || !(WaitResult.isBusy(failure) || failure instanceof OutcomeUnknownException)) {
                 throw failure;
             } else if (WaitResult.isBusy(failure)) {
-                shell.console().note(NotedRequests.waitingFor(name, failure));
+                shell.console()
+                        .note(NotedRequests.waitingFor(name, failure)
+                                + (limitMs >= LockCommand.LONGEST_WAIT_SECONDS * 1_000 ? NotedRequests.UNLIMITED : ""));
             }
         }
         int setbacks = 0;

@@ -24,36 +24,22 @@ import picocli.CommandLine.Option;
         name = "lock",
         description = {
             "Acquires a lock, runs COMMAND while the lock is held, and returns the exit status of COMMAND.",
+            "  lockctl lock /ls/local/app/deploy --wait 5m -- ./deploy.sh",
             "COMMAND gets the environment variables LOCKSERVICE_TOKEN, LOCKSERVICE_SEQUENCER, LOCKSERVICE_LOCK,"
-                    + " LOCKSERVICE_CELL and LOCKSERVICE_RUN. If the lock may be lost, COMMAND and the processes that it has"
-                    + " started are stopped (TERM, then KILL) before anyone else can get the lock, and the exit status is not 0.",
-            "Once it has reached the cell, lockctl waits through outages, and joins the end of the queue again if its"
-                    + " session expires. If --wait ends in an outage, the status is 3, whatever -E says."
-                    + " If the lock may be lost, KILL comes after --grace, but at the latest half a second before the lease"
-                    + " ends, or a tenth of the lease if that is less. --lease and --min-hold take up to a day, and"
-                    + " --lock-delay up to a minute.",
-            "Ctrl-C, TERM, HUP and most other signals stop COMMAND too, except for those in --forward-signal."
-                    + " COMMAND gets TERM, unless the signal has reached it already."
-                    + " lockctl keeps the lock until all processes have ended, and sends KILL after --stop-timeout."
-                    + " After a second Ctrl-C, or once the lock may be lost, only --grace is left."
-                    + " lockctl then releases the lock, and"
-                    + " returns 128 plus the signal's number. If the cell does not answer within 5 s, the lock stays"
-                    + " until the lease ends. As the"
-                    + " first process of a container, lockctl also stops orphans, which remain as zombies without"
-                    + " `docker run --init`.",
-            "COMMAND gets its arguments byte for byte, your environment and your three standard streams."
-                    + " You can leave out --, unless the arguments include it or a long option of lockctl. If they"
-                    + " are invalid in Java's locale, lockctl starts COMMAND through /bin/sh and env on Linux, and ps"
-                    + " briefly shows variables such as db.password; other systems refuse them. A lockctl inside"
-                    + " COMMAND uses the same certificate and token file, and the replicas that were known at its"
-                    + " start. So restart COMMAND after you have replaced all replicas.",
-            "After lockctl has ended, the cell keeps the lock for the rest of --min-hold, also through a change of leader."
-                    + " The hold ends early if"
-                    + " COMMAND cannot be started, the lock is released by force, or the lease runs out. --permits"
-                    + " shares its semaphore with Java's DistributedSemaphore. "
-                    + "While the semaphore is in use, a call with another number of permits"
-                    + " fails at once with status 1, whatever -E says.",
-            "`lockctl elect` and `lockctl register` pass arguments, streams and signals to COMMAND in the same way."
+                    + " LOCKSERVICE_CELL and LOCKSERVICE_RUN. If the lock may be lost, lockctl stops COMMAND and its child"
+                    + " processes (TERM, then KILL) before another client can acquire the lock, and the exit status is not"
+                    + " 0. KILL is sent after --grace, but no later than half a second before the lease expires, or a tenth"
+                    + " of the lease if that is less.",
+            "Once lockctl has reached the cell, it waits through outages, and joins the end of the queue again if"
+                    + " its session expires. If --wait expires during an outage, the exit status is 3, regardless of -E."
+                    + " --lease and --min-hold accept up to a day, and --lock-delay up to a minute.",
+            "After lockctl has exited, the cell keeps the lock held for the rest of --min-hold, even through a"
+                    + " leader change. The lock is released earlier if COMMAND cannot be started, the lock is"
+                    + " force-released, or the lease expires. --permits uses the same semaphore as Java's"
+                    + " DistributedSemaphore. While the semaphore is in use, a call with another number of permits fails"
+                    + " immediately with status 1, regardless of -E.",
+            "Ctrl-C, TERM and most other signals stop COMMAND, and then release the lock. For signals, arguments"
+                    + " and streams, see docs/reference/lockctl.md."
         })
 public final class LockCommand extends CellCommand {
     static final double LONGEST_WAIT_SECONDS = 1e9;
@@ -69,34 +55,38 @@ public final class LockCommand extends CellCommand {
             description = "how long to wait for the lock; 0 does not wait; default: no limit, or 0 with --min-hold")
     private @Nullable Double waitSeconds;
 
-    @Option(names = "--shared", description = "shares the lock with others that also use --shared")
+    @Option(
+            names = "--shared",
+            description = "acquires the lock in shared mode, together with other clients that use --shared")
     private boolean shared;
 
     @Option(
             names = "--permits",
             paramLabel = "NUMBER",
             description =
-                    "takes one of NUMBER permits of the semaphore NAME instead of a lock; all must give the same number")
+                    "acquires one of NUMBER permits of the semaphore NAME instead of a lock; all clients must give the"
+                            + " same number")
     private @Nullable Integer permits;
 
     @Option(
             names = "--min-hold",
             paramLabel = "SECONDS",
             description =
-                    "the lock stays held this long after COMMAND has started, even if COMMAND and lockctl end sooner")
+                    "keeps the lock held for this long after COMMAND has started, even if COMMAND and lockctl exit sooner")
     private double minHoldSeconds;
 
     @Option(
             names = {"-E", "--conflict-exit-code"},
             paramLabel = "STATUS",
-            description = "the exit status if somebody else still has the lock when --wait is over; default 1")
+            description = "the exit status if another client still holds the lock when --wait expires; default 1")
     private int conflictStatus = ExitStatus.REFUSED;
 
     @Option(
             names = "--lost-exit-code",
             paramLabel = "STATUS",
             description =
-                    "the exit status if the lock may be lost before COMMAND has ended; default: that of COMMAND, or 1 instead of 0")
+                    "the exit status if the lock may be lost before COMMAND exits; default: the status of COMMAND, or 1"
+                            + " instead of 0")
     private @Nullable Integer lostStatus;
 
     public LockCommand(Shell shell) {

@@ -24,8 +24,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "locks",
         description = {
-            "Lists the locks that are held or waited for, with their holders.",
-            "If a lock has tens of thousands of holders and waiters, it shows the first 100 of each."
+            "Lists the locks that have holders or waiters, and shows who holds them.",
+            "  lockctl locks /ls/local/app --contended",
+            "If a lock has tens of thousands of holders and waiters, only the first 100 of each are shown."
         })
 public final class LocksCommand extends CellCommand {
     /** How many holders and waiters each lock shows if one has too many for a reply. */
@@ -37,7 +38,7 @@ public final class LocksCommand extends CellCommand {
     @Option(
             names = "--contended",
             description =
-                    "only locks that have a queue or a lock-delay, or have refused somebody in the last ten minutes")
+                    "only locks that have waiters or a lock-delay, or have rejected a request in the last ten minutes")
     private boolean contended;
 
     @Option(

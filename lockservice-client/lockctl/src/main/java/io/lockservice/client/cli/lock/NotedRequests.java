@@ -17,21 +17,26 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests for a lock that tell the user why they have to wait. Confined to the loop. */
 final class NotedRequests {
+    /** Users of other tools expect {@code --timeout} to limit the wait. */
+    static final String UNLIMITED = "; the wait is unlimited, use --wait to limit it";
+
     private final LockWait.Wanted plain;
     private final Notes notes;
     private final String role;
+    private final String limitHint;
     private boolean hasWaited;
     private int setbacks;
 
-    private NotedRequests(LockWait.Wanted plain, Notes notes, String role) {
+    private NotedRequests(LockWait.Wanted plain, Notes notes, String role, String limitHint) {
         this.plain = plain;
         this.notes = notes;
         this.role = role;
+        this.limitHint = limitHint;
     }
 
-    /** {@code role} completes the words "lockctl is still". */
-    static LockWait.Wanted of(LockWait.Wanted plain, Notes notes, String role) {
-        NotedRequests noted = new NotedRequests(plain, notes, role);
+    /** {@code role} completes the words "lockctl is still". {@code limitHint} follows the note that the lock is held. */
+    static LockWait.Wanted of(LockWait.Wanted plain, Notes notes, String role, String limitHint) {
+        NotedRequests noted = new NotedRequests(plain, notes, role, limitHint);
         return new LockWait.Wanted(plain.name(), noted::request, plain.stopMarginMs(), noted::setBack);
     }
 
@@ -82,7 +87,7 @@ final class NotedRequests {
             }
             hasWaited = true;
             if (first instanceof WaitResult.Busy busy) {
-                notes.add(waitingFor(plain.name(), busy.refusal()));
+                notes.add(waitingFor(plain.name(), busy.refusal()) + limitHint);
             }
             Duration left = limit == null ? null : Checked.wait(limit.minusMillis(waitedMs()));
             if (Duration.ZERO.equals(left)) {

@@ -24,10 +24,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "release",
         description = {
-            "Releases a lock from `lockctl acquire`, or with --force takes the lock NAME away from its holders.",
-            "Operators may use --force, and principals that the lock's change ACL names."
-                    + " The cell refuses the holders' sequencers from then on, but their work"
-                    + " without sequencers continues until they notice the loss."
+            "Releases a lock that `lockctl acquire` has acquired. With --force, revokes the lock NAME from its"
+                    + " holders.",
+            "  lockctl release \"$hold\"",
+            "Operators can use --force, and so can the principals in the lock's change ACL. From then on, the"
+                    + " cell rejects the sequencers of the former holders. Their work without a sequencer continues until"
+                    + " they detect the loss."
         })
 public final class ReleaseCommand extends CellCommand {
     private static final int MAX_TOKENS = 100;
@@ -43,7 +45,7 @@ public final class ReleaseCommand extends CellCommand {
     @Mixin
     private final AcquiredHold hold = new AcquiredHold();
 
-    @Option(names = "--force", description = "takes away a lock that belongs to someone else")
+    @Option(names = "--force", description = "revokes a lock that another client holds")
     private boolean force;
 
     @Option(

@@ -13,8 +13,11 @@ import picocli.CommandLine.Parameters;
 /** {@code lockctl renew}: keeps a lock of {@code lockctl acquire}. */
 @Command(
         name = "renew",
-        description =
-                "Starts the lease of a lock from `lockctl acquire` anew. Go on with your work only if the status is 0.")
+        description = {
+            "Renews the lease of a lock that `lockctl acquire` has acquired. Continue your work only if the exit"
+                    + " status is 0.",
+            "  lockctl renew \"$hold\""
+        })
 public final class RenewCommand extends CellCommand {
     @Parameters(
             index = "0",

@@ -22,7 +22,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl sessions}: lists sessions, shows one in detail, or ends them. */
-@Command(name = "sessions", description = "Lists the sessions, shows one with its locks and handles, or ends them.")
+@Command(
+        name = "sessions",
+        description = {
+            "Lists the sessions, shows one session with its locks and handles, or closes sessions.",
+            "  lockctl sessions --principal shop"
+        })
 public final class SessionsCommand extends CellCommand {
     @Parameters(index = "0", arity = "0..1", paramLabel = "SESSION", description = "the id of one session")
     private @Nullable String session;
@@ -32,7 +37,7 @@ public final class SessionsCommand extends CellCommand {
 
     @Option(
             names = "--end",
-            description = "ends the session, or all sessions of --principal, and says what that has released")
+            description = "closes the session, or all sessions of --principal, and prints what was released")
     private boolean end;
 
     @Mixin

@@ -13,7 +13,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl acl}: the parent of the commands about ACLs. */
-@Command(name = "acl", description = "Sets and shows the access control lists (ACLs).")
+@Command(
+        name = "acl",
+        description = {"Manages access control lists (ACLs).", "  lockctl acl show /ls/local/shop"})
 public final class AclCommand {
     /** Creates the command without its subcommands, which {@code Lockctl} adds. */
     public AclCommand() {}
@@ -21,8 +23,11 @@ public final class AclCommand {
     /** {@code lockctl acl test}: shows what a principal may do with a node. */
     @Command(
             name = "test",
-            description =
-                    "Shows what a principal may do with a node, and which ACL decides it. No ACL applies to operators.")
+            description = {
+                "Shows a principal's permissions on a node, and which ACL decides each of them. ACLs do not apply to"
+                        + " operators.",
+                "  lockctl acl test alice /ls/local/shop/config"
+            })
     public static final class Test extends CellCommand {
         @Parameters(index = "0", paramLabel = "PRINCIPAL", description = "a name as in ACL files")
         private String principal = "";
@@ -30,7 +35,7 @@ public final class AclCommand {
         @Parameters(index = "1", paramLabel = "NAME", description = "a file or directory, which need not exist yet")
         private String name = "";
 
-        @Option(names = "--acl", paramLabel = "ACL", description = "an ACL to try before a node names it")
+        @Option(names = "--acl", paramLabel = "ACL", description = "an ACL to test before any node uses it")
         private String acl = "";
 
         public Test(Shell shell) {

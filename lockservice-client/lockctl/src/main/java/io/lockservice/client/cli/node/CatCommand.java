@@ -23,7 +23,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl cat}: prints the content of files. */
-@Command(name = "cat", description = "Prints the content of files unchanged; with --json one line for each file.")
+@Command(
+        name = "cat",
+        description = {
+            "Prints the content of files unchanged. With --json, prints one line for each file.",
+            "  lockctl cat /ls/local/app/config"
+        })
 public final class CatCommand extends CellCommand {
     @Parameters(index = "0..*", arity = "1..*", paramLabel = "NAME", description = "files")
     private List<String> names = List.of();
@@ -31,7 +36,7 @@ public final class CatCommand extends CellCommand {
     @Option(
             names = "--revision",
             paramLabel = Moments.LABEL,
-            description = "prints what the files held then: " + Moments.FORMS)
+            description = "prints the content at an earlier point: " + Moments.FORMS)
     private @Nullable String revision;
 
     public CatCommand(Shell shell) {

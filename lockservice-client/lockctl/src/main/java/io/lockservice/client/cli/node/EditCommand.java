@@ -27,10 +27,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "edit",
         description = {
-            "Opens a file in the editor that VISUAL or EDITOR names, and saves it unless somebody else has"
-                    + " changed it meanwhile.",
-            "It also saves nothing if the editor fails or the text is empty. Your text then stays in a"
-                    + " local file. An editor with its own window must wait, as with `EDITOR='code --wait'`."
+            "Opens a file in the editor that VISUAL or EDITOR names, and saves the file unless it was changed"
+                    + " concurrently.",
+            "  lockctl edit /ls/local/app/config",
+            "Nothing is saved if the editor fails or the text is empty. Your text then remains in a local file."
+                    + " An editor that opens its own window must wait until you close it, as with EDITOR='code --wait'."
         })
 public final class EditCommand extends CellCommand {
     /** No person is done this quickly. The editor has probably left its window open in the background. */

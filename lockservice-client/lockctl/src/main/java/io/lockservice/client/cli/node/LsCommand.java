@@ -18,7 +18,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl ls}: lists a directory. */
-@Command(name = "ls", description = "Lists a directory. Names of directories end with a slash.")
+@Command(
+        name = "ls",
+        description = {"Lists a directory. The names of directories end with a slash.", "  lockctl ls -l /ls/local/app"
+        })
 public final class LsCommand extends CellCommand {
     /** Nodes that an earlier version has stored have no time and no author. */
     private static final String UNKNOWN = "-";

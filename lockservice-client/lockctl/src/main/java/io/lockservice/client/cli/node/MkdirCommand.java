@@ -12,7 +12,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl mkdir}: creates directories. */
-@Command(name = "mkdir", description = "Creates directories.")
+@Command(
+        name = "mkdir",
+        description = {"Creates directories.", "  lockctl mkdir -p /ls/local/app/settings"})
 public final class MkdirCommand extends CellCommand {
     @Parameters(index = "0..*", arity = "1..*", paramLabel = "NAME", description = "directories")
     private List<String> names = List.of();

@@ -23,7 +23,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl put}: writes a file. */
-@Command(name = "put", description = "Replaces the content of a file with a local file or standard input.")
+@Command(
+        name = "put",
+        description = {
+            "Writes a file, with the content of a local file or of standard input.",
+            "  echo 'workers: 4' | lockctl put -p /ls/local/app/config"
+        })
 public final class PutCommand extends CellCommand {
     /** No cell accepts larger files, so larger content is not even sent. */
     private static final int MAX_BYTES = 16 << 20;
@@ -90,7 +95,9 @@ public final class PutCommand extends CellCommand {
             }
             return content;
         } catch (NoSuchFileException missing) {
-            throw CommandFailure.refused("not-read", "there is no local file " + from);
+            throw CommandFailure.refused(
+                    "not-read",
+                    "there is no local file " + from + "; to write a literal value, pipe it to standard input");
         } catch (IOException e) {
             throw CommandFailure.refused("not-read", "cannot read " + from + ": " + FileFailure.reason(e));
         }

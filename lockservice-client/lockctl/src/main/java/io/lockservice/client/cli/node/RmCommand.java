@@ -12,7 +12,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl rm}: deletes files and directories. */
-@Command(name = "rm", description = "Deletes files and directories, in order. Stops at the first error.")
+@Command(
+        name = "rm",
+        description = {
+            "Deletes files and directories, in the given order. Stops at the first error.",
+            "  lockctl rm -r /ls/local/app/settings"
+        })
 public final class RmCommand extends CellCommand {
     @Parameters(index = "0..*", arity = "1..*", paramLabel = "NAME", description = "files or directories")
     private List<String> names = List.of();

@@ -10,7 +10,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl stat}: shows the metadata of a file or directory. */
-@Command(name = "stat", description = "Shows the metadata of a file or directory.")
+@Command(
+        name = "stat",
+        description = {"Shows the metadata of a file or directory.", "  lockctl stat /ls/local/app/config"})
 public final class StatCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "a file or directory")
     private String name = "";

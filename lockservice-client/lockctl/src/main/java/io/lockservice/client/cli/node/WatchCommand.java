@@ -39,11 +39,12 @@ import picocli.CommandLine.Parameters;
         name = "watch",
         description = {
             "Prints the changes of a node and its direct children until it is stopped.",
-            "If its replica fails, it continues at another one, with no event missing or repeated. It ends"
-                    + " after a restore, or if its next events are dropped or too large. If the cell was recreated,"
-                    + " it says so and continues with the new cell's first event. It does the same if --since is from"
-                    + " another cell. In a cell without an id, it also does that if all replicas"
-                    + " were replaced while it could not reach them, and may then repeat events."
+            "  lockctl watch -r /ls/local/app",
+            "If the replica fails, the watch continues at another replica, and no event is lost or repeated. The"
+                    + " command exits after a restore, or if its next events were dropped or are too large. If the cell was"
+                    + " recreated, or if --since is from another cell, lockctl reports that and continues with the cell's"
+                    + " first event. In a cell without an id, it does the same if all replicas were replaced while they were"
+                    + " unreachable, and may then repeat events."
         })
 public final class WatchCommand extends CellCommand {
 
@@ -88,6 +89,7 @@ public final class WatchCommand extends CellCommand {
         if (since == null && !sinceCellId.isEmpty()) {
             throw CommandFailure.usage("--since-cell-id says which cell a revision is from; give --since too");
         }
+        shell().explainTimeout(client);
         // Standard output may be a full pipe, which must not block the client's loop.
         ExecutorService printing = Executors.newSingleThreadExecutor();
         try {

@@ -23,7 +23,7 @@ public final class ForwardOption {
             names = NAME,
             paramLabel = "SIGNAL",
             split = ",",
-            description = "passes this signal on to COMMAND, and goes on: " + CHOICES + "; may be repeated")
+            description = "forwards this signal to COMMAND instead of stopping: " + CHOICES + "; may be repeated")
     private List<String> given = List.of();
 
     /** Whether the user has named a signal. */

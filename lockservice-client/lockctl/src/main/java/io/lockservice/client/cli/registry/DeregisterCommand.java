@@ -14,8 +14,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "deregister",
         description = {
-            "Deletes an instance, such as one that was registered with --check. A drain of its id stays.",
-            "A program that keeps the instance registered will register it again; stop or drain that one."
+            "Deregisters an instance, such as one that was registered with --check.",
+            "  lockctl deregister web web-1",
+            "A drain of the instance's id remains in effect. An application that maintains its own registration"
+                    + " registers the instance again, so stop or drain that application instead."
         })
 public final class DeregisterCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "SERVICE", description = "the name of the service")

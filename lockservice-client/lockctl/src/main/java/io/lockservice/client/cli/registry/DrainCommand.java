@@ -39,13 +39,14 @@ import picocli.CommandLine.Parameters;
             "   or: lockctl drain [OPTIONS] --address HOST [SERVICE...]"
         },
         description = {
-            "Takes instances out of service: they keep running, but callers no longer find them.",
-            "This lasts until --undo, also if an instance registers again. The reason is shown with the instance."
-                    + " An instance that registers later under a new id is not drained.",
-            "--all and --address go on after a refusal. The exit status is 1 if the cell refused an"
-                    + " instance, or none matched. --address matches any spelling of an address, but looks up no"
-                    + " name. With --undo, both end every matching drain, including earlier ones and those of"
-                    + " instances that are gone. A drain made with --absent has no address.",
+            "Takes instances out of service: they keep running, but lookups no longer return them.",
+            "  lockctl drain web web-1 --reason 'kernel update'",
+            "A drain lasts until --undo, even if the instance registers again. The reason is shown with the"
+                    + " instance. An instance that later registers under a new id is not drained.",
+            "--all and --address continue after an error. The exit status is 1 if the cell rejected an instance,"
+                    + " or if no instance matched. --address matches any notation of an address, but does not resolve host"
+                    + " names. With --undo, both options remove every matching drain, including earlier drains and those of"
+                    + " instances that are no longer registered. A drain made with --absent has no address.",
             "To drain a machine, repeat --address for each of its addresses and host names."
         })
 public final class DrainCommand extends CellCommand {

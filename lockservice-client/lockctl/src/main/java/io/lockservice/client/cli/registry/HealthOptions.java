@@ -38,11 +38,11 @@ final class HealthOptions {
             names = "--check",
             paramLabel = "CHECK",
             description =
-                    "instead of COMMAND: the cell checks the instance by http:PATH, https:PATH, tcp, grpc[:SERVICE] or"
+                    "instead of COMMAND: the cell checks the instance with http:PATH, https:PATH, tcp, grpc[:SERVICE] or"
                             + " grpcs[:SERVICE]")
     private @Nullable String check;
 
-    @Option(names = "--check-port", paramLabel = "PORT", description = "where the cell checks; default --port")
+    @Option(names = "--check-port", paramLabel = "PORT", description = "the port that the cell checks; default --port")
     private @Nullable Integer port;
 
     @Option(
@@ -66,25 +66,26 @@ final class HealthOptions {
     @Option(
             names = "--health-interval",
             paramLabel = "SECONDS",
-            description = "from the start of one attempt to the next; default 5")
+            description = "the interval between the starts of two checks; default 5")
     private double intervalSeconds = 5;
 
     @Option(
             names = "--health-timeout",
             paramLabel = "SECONDS",
-            description = "the limit for a whole attempt; default 2 with --check, else the interval")
+            description = "the timeout of one check; default 2 with --check, otherwise the interval")
     private @Nullable Double timeoutSeconds;
 
     @Option(
             names = "--health-passes",
             paramLabel = "N",
-            description = "the instance is up after this number of passes in a row; default 1")
+            description = "the instance is up after this number of consecutive passes; default 1")
     private int passes = 1;
 
     @Option(
             names = "--health-failures",
             paramLabel = "N",
-            description = "the instance is down after this number of failures in a row; default 2 with --check, else 3")
+            description =
+                    "the instance is down after this number of consecutive failures; default 2 with --check, otherwise 3")
     private @Nullable Integer failures;
 
     @Nullable

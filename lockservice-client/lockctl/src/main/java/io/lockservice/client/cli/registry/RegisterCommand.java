@@ -20,15 +20,17 @@ import picocli.CommandLine.Mixin;
         name = "register",
         description = {
             "Runs COMMAND, registers it as an instance of SERVICE while it runs, and returns its exit status.",
-            "With --health-url, callers find the instance only while that URL answers. If the cell is unreachable, COMMAND keeps"
-                    + " running, and is registered again later.",
-            "With --check instead of COMMAND, lockctl ends at once. The cell checks the instance until `lockctl deregister`.",
-            "A restarted instance replaces its old entry at once. If two programs run as the same"
-                    + " instance, clients find the later one. On TERM, lockctl deregisters the instance before it"
-                    + " ends COMMAND; Ctrl-C in a terminal reaches COMMAND at once.",
-            "Signals work as with `lockctl lock`. So HUP stops COMMAND, unless you give --forward-signal HUP.",
-            "HTTP checks follow no redirect, and one address of a host that passes is enough. --health-url"
-                    + " verifies an HTTPS certificate, whereas --check accepts any."
+            "  lockctl register web web-1 --address 10.0.0.5 --port 8080 -- ./server",
+            "With --health-url, lookups return the instance only while that URL responds. If the cell is"
+                    + " unreachable, COMMAND keeps running, and lockctl registers the instance again later.",
+            "With --check instead of COMMAND, lockctl exits immediately. The cell then checks the instance until"
+                    + " you run `lockctl deregister`.",
+            "A restarted instance replaces its old entry immediately. If two processes register the same"
+                    + " instance, lookups return the later one. On TERM, lockctl deregisters the instance before it stops"
+                    + " COMMAND. Ctrl-C in a terminal reaches COMMAND immediately.",
+            "HTTP checks do not follow redirects, and a host passes if any of its addresses passes. --health-url"
+                    + " verifies an HTTPS certificate, whereas --check accepts any certificate.",
+            "For signals, see docs/reference/lockctl.md."
         })
 public final class RegisterCommand extends CellCommand {
     @Mixin

@@ -61,7 +61,8 @@ final class RegisterOptions {
     @Option(
             names = "--lease",
             paramLabel = "SECONDS",
-            description = "how long the instance stays registered if the cell hears nothing from lockctl; default 12")
+            description =
+                    "the TTL: how long the instance stays registered without a keep-alive from lockctl; default 12")
     private double leaseSeconds = 12;
 
     @Option(

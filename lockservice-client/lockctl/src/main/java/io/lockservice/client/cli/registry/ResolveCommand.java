@@ -33,8 +33,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "resolve",
         description = {
-            "Prints the instances of a service that are up, one ADDRESS:PORT a line. The exit status is 1 if there are none.",
-            "With --watch, prints the instances and then each change: `+` added, `~` changed, `-` removed."
+            "Prints the instances of a service that are up, one ADDRESS:PORT per line. The exit status is 1 if"
+                    + " there are none.",
+            "  lockctl resolve web --tag blue",
+            "With --watch, prints the instances and then each change: `+` for added, `~` for changed, `-` for"
+                    + " removed."
         })
 public final class ResolveCommand extends CellCommand {
     private static final long POLL_INTERVAL_MS = 1_000;
@@ -107,6 +110,7 @@ public final class ResolveCommand extends CellCommand {
     }
 
     private int watch(LockServiceClient client) throws InterruptedException {
+        shell().explainTimeout(client);
         BlockingQueue<ServiceChange> changes = new LinkedBlockingQueue<>();
         try (NameRegistry registry = NameRegistry.of(client, "lockctl resolve");
                 Service watched = shell().await(

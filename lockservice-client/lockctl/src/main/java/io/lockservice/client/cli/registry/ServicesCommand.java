@@ -26,7 +26,10 @@ import picocli.CommandLine.Parameters;
 /** {@code lockctl services}: lists all services, the instances of one, or all about one instance. */
 @Command(
         name = "services",
-        description = "Lists the services, or the instances of one service, or shows why an instance has its status.")
+        description = {
+            "Lists the services or the instances of one service, or shows why an instance has its status.",
+            "  lockctl services web --status any"
+        })
 public final class ServicesCommand extends CellCommand {
     private static final int MAX_NAMES_IN_HINT = 10;
 
@@ -37,7 +40,7 @@ public final class ServicesCommand extends CellCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "INSTANCE",
-            description = "the id of one instance, to see its verdicts and recent changes")
+            description = "the id of one instance, to show its health reports and recent changes")
     private @Nullable String id;
 
     @Option(

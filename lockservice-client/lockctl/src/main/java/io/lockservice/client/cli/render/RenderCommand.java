@@ -25,26 +25,25 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "render",
         description = {
-            "Keeps a file up to date from services and files of the cell, and runs a command after each change.",
-            "The template is Mustache, such as:",
+            "Keeps a local file up to date from the cell's services and files, and runs a command after each"
+                    + " change.",
+            "  lockctl render upstreams.mustache upstreams.conf -- nginx -s reload",
+            "The template uses Mustache syntax, for example:",
             "  {{#service web}}server {{ipAndPort}};{{/service web}}",
-            "lockctl reads it once, at its start. It looks up hosts eight at a time, new ones first, and"
-                    + " at its start waits for all of them. It leaves a hanging replica within 7 s. A change of its"
-                    + " rights to files can take a minute or more to show.",
-            "The template's section `services` needs"
-                    + " the right to list services, and reads them all after each change and every"
-                    + " 20 s, so `service` is cheaper. "
-                    + "It lists only services whose names are host names of up to 63 characters in lower case,"
-                    + ""
-                    + " because a proxy would take A-web for a-web. Without a tag, a service stays listed for an"
-                    + " hour after it has lost its last instance.",
-            "An instance, a tag or a file of a directory is left out if an inserted value is not one word,"
-                    + " even if the template uses three braces. So is an instance without a valid address.",
-            "FILE may be a symbolic link. A new FILE follows the umask and the default ACL. If lockctl may"
-                    + " not set the group, it refuses a FILE whose mode lets the group decide who can read it, or"
-                    + " gives the group fewer rights than others.",
-            "A failed COMMAND is repeated with pauses of up to 30 s, also by the next lockctl, because"
-                    + " .FILE.lockctl-due stays beside FILE. With --once, the exit status is then 1."
+            "lockctl reads the template once, at startup. It resolves eight host names at a time, new names"
+                    + " first, and waits for all of them at startup. It leaves an unresponsive replica within 7 s. A change"
+                    + " of its permissions on files can take a minute or more to take effect.",
+            "The section `services` needs the permission to list services, and reads all services after each"
+                    + " change and every 20 s, so `service` is cheaper. `services` lists only services whose names are"
+                    + " lowercase host names of up to 63 characters, because a proxy would treat A-web and a-web as the same"
+                    + " name. Without a tag, a service stays listed for an hour after it has lost its last instance.",
+            "An instance, a tag or a file of a directory is omitted if an inserted value is not a single word,"
+                    + " even if the template uses three braces. An instance without a valid address is omitted too.",
+            "FILE may be a symbolic link. A new FILE follows the umask and the default ACL. If lockctl is not"
+                    + " permitted to set the group, it rejects a FILE whose group decides who can read it, or whose group"
+                    + " has fewer permissions than others.",
+            "A failed COMMAND is retried with pauses of up to 30 s. The next run of lockctl retries it too,"
+                    + " because .FILE.lockctl-due remains next to FILE. With --once, the exit status is then 1."
         })
 public final class RenderCommand extends CellCommand {
     private static final double HOUR_SECONDS = 3_600;
@@ -65,7 +64,7 @@ public final class RenderCommand extends CellCommand {
             description = "the program to run after FILE has changed, with its arguments, after --")
     private List<String> command = List.of();
 
-    @Option(names = "--once", description = "updates the file once, and ends")
+    @Option(names = "--once", description = "updates the file once, and exits")
     private boolean once;
 
     @Option(

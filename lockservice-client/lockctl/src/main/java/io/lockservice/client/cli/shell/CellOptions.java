@@ -30,22 +30,20 @@ public final class CellOptions {
             names = "--cell",
             paramLabel = "URL[,URL...]",
             scope = ScopeType.INHERIT,
-            description =
-                    "addresses of replicas; default: the variable LOCKSERVICE_CELL, or else ports 7301 to 7303 on this"
-                            + " machine")
+            description = "replica addresses; default: $LOCKSERVICE_CELL, or ports 7301 to 7303 on this machine")
     private @Nullable String cell;
 
     @Option(
             names = "--cell-id",
             paramLabel = "ID",
             scope = ScopeType.INHERIT,
-            description = "uses only the cell with this id; default: the variable LOCKSERVICE_CELL_ID")
+            description = "uses only the cell with this id; default: $LOCKSERVICE_CELL_ID")
     private @Nullable String cellId;
 
     @Option(
             names = "--no-discovery",
             scope = ScopeType.INHERIT,
-            description = "keeps to the given addresses, and learns no other replicas; for a proxy or a tunnel")
+            description = "uses only the given addresses, for a proxy or a tunnel")
     private boolean noDiscovery;
 
     private volatile Supplier<String> learnedCellId = () -> "";
@@ -57,7 +55,7 @@ public final class CellOptions {
             names = "--timeout",
             paramLabel = "SECONDS",
             scope = ScopeType.INHERIT,
-            description = "how long to try to reach the cell; default 10")
+            description = "how long to try to reach the cell; default 10. Does not limit the wait for a lock")
     private double timeoutSeconds = USUAL_SECONDS;
 
     @Mixin
@@ -109,6 +107,11 @@ public final class CellOptions {
     /** Returns how long to try an operation, in milliseconds. */
     public long timeoutMs() {
         return Durations.ms("--timeout", timeoutSeconds, 0.1, MAX_SECONDS);
+    }
+
+    /** Whether the user has changed the timeout. */
+    boolean hasTimeout() {
+        return timeoutSeconds != USUAL_SECONDS;
     }
 
     /** Whether the user allows more time than usual. */

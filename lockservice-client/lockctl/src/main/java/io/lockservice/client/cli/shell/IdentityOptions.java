@@ -21,32 +21,30 @@ public final class IdentityOptions {
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
             description =
-                    "certificate of the CA that signed the replicas' certificates, for https addresses; default: the"
-                            + " variable LOCKSERVICE_AUTHORITY, or else the CAs that Java trusts")
+                    "CA certificate that verifies the replicas; default: $LOCKSERVICE_AUTHORITY, or the CAs that Java"
+                            + " trusts")
     private @Nullable Path authority;
 
     @Option(
             names = "--certificate",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description = "your own certificate, for https addresses; default: the variable LOCKSERVICE_CERTIFICATE")
+            description = "client certificate for https; default: $LOCKSERVICE_CERTIFICATE")
     private @Nullable Path certificate;
 
     @Option(
             names = "--key",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description = "the key of your certificate; default: the variable LOCKSERVICE_KEY, or else the file of the"
-                    + " certificate with the ending .key")
+            description = "client key; default: $LOCKSERVICE_KEY, or the certificate's file with the extension .key")
     private @Nullable Path key;
 
     @Option(
             names = "--bearer-token-file",
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
-            description =
-                    "file with a bearer token to send; default: the variable LOCKSERVICE_BEARER_TOKEN_FILE, or else the"
-                            + " token in LOCKSERVICE_BEARER_TOKEN")
+            description = "file with a bearer token; default: $LOCKSERVICE_BEARER_TOKEN_FILE, or the token in"
+                    + " $LOCKSERVICE_BEARER_TOKEN")
     private @Nullable Path tokenFile;
 
     /** Returns the settings of a client. A token's file hides the token in the variable. */

@@ -1,12 +1,14 @@
 package io.lockservice.client.cli.shell;
 
-import io.lockservice.client.Operation;
 import io.lockservice.client.calls.ApiCall;
 import picocli.CommandLine.Option;
 
 /** The option of commands that the cell writes to its audit log. */
 public final class ReasonOption {
-    @Option(names = "--reason", paramLabel = "TEXT", description = "why you do this, for the audit log of the cell")
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "the reason for this action, for the cell's audit log")
     private String reason = "";
 
     /** Returns {@code call} with the reason, if the user gave one. */

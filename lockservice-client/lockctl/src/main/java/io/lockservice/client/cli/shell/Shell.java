@@ -13,8 +13,8 @@ import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.calls.Page;
 import io.lockservice.client.calls.Pages;
 import io.lockservice.client.calls.Raw;
+import io.lockservice.client.internal.DaemonThreads;
 import io.lockservice.client.transport.Address;
-import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -158,6 +158,19 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
             action.accept(page);
             next = console.out().checkError() ? null : Pages.after(first, page);
         }
+    }
+
+    /** For a watch, which users of other tools expect to exit after {@code --timeout}. Tells them at that time that it continues. */
+    public void explainTimeout(LockServiceClient client) {
+        String note =
+                "the watch continues: --timeout limits only the time to reach the cell. Use --count or timeout(1) to limit a watch";
+        client.loop()
+                .execute(() -> client.loop().after(options.timeoutMs(), () -> {
+                    if (options.hasTimeout() && client.retries().connection().wasAccepted()) {
+                        // Standard error may be a full pipe.
+                        DaemonThreads.start("timeout", () -> console.note(note));
+                    }
+                }));
     }
 
     /** Waits for the result of {@code future}, or throws the exception it failed with. */

@@ -10,7 +10,9 @@ import picocli.CommandLine.Option;
 public final class StaleOption {
     public static final String NAME = "--stale";
 
-    @Option(names = NAME, description = "reads what one replica has, which may be out of date; works without a leader")
+    @Option(
+            names = NAME,
+            description = "reads the local state of one replica, which may be out of date; works without a leader")
     private boolean stale;
 
     public boolean isGiven() {

@@ -21,7 +21,7 @@ abstract class CopyCommand extends CellCommand {
             description = "shows the differences, and changes nothing")
     private boolean isDryRun;
 
-    @Option(names = "--prune", description = "also deletes in the target what the source does not have")
+    @Option(names = "--prune", description = "also deletes the names in the target that the source does not have")
     private boolean prunes;
 
     @Mixin

@@ -21,19 +21,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description = {
-            "Copies a directory of the cell, as it is at one revision, into a local directory.",
-            "It gives up and changes nothing if more files than fit into one transaction keep changing"
-                    + " faster than it reads them. It replaces each file as a whole, and needs space for a second"
-                    + " copy in DIR, whose parent must exist. It never writes to or through a symbolic link.",
-            "In --exclude, '*.md' matches at any depth, 'prod/secrets' from the top, and ** crosses"
-                    + " directories. Braces and brackets work as in a shell, and also match themselves. Each"
-                    + " alternative in braces is a separate pattern, up to 1,000.",
-            "Only --all copies .gitignore, .gitattributes, .gitmodules, .gitkeep, *~, .*.swp, #*#, .#*,"
-                    + " .idea, .vscode, .DS_Store and Thumbs.db. An unreadable or too large file, or an invalid name,"
-                    + " is refused in the source and never pruned in the target.",
-            "Names are UTF-8 under every locale. If the target has a name in the other Unicode form (NFC"
-                    + " or NFD), the copy uses that name. An export warns of names that differ only in case, and"
-                    + " refuses those that the file system cannot store or tell apart."
+            "Copies a directory of the cell, as of one revision, into a local directory.",
+            "  lockctl export /ls/local/app ./settings",
+            "The export fails and changes nothing if more files than fit into one transaction keep changing"
+                    + " faster than lockctl reads them. Each file is replaced as a whole, so DIR needs space for a second"
+                    + " copy. The parent of DIR must exist. The export never writes to or through a symbolic link.",
+            "In --exclude, '*.md' matches at any depth, 'prod/secrets' matches from the top, and ** crosses"
+                    + " directories. Braces and brackets work as in a shell, and also match themselves. Each alternative in"
+                    + " braces is a separate pattern, up to 1,000.",
+            "Only --all copies .gitignore, .gitattributes, .gitmodules, .gitkeep, *~, .*.swp, #*#, .#*, .idea,"
+                    + " .vscode, .DS_Store and Thumbs.db. A file that is unreadable, too large or has an invalid name is"
+                    + " rejected in the source, and is never pruned in the target.",
+            "Names are UTF-8 in every locale. If the target has a name in the other Unicode form (NFC or NFD),"
+                    + " the copy uses that name. An export warns about names that differ only in case, and rejects names"
+                    + " that the file system cannot store or distinguish."
         })
 public final class ExportCommand extends CopyCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "the directory in the cell")
@@ -43,7 +44,7 @@ public final class ExportCommand extends CopyCommand {
             index = "1",
             paramLabel = "DIR",
             converter = NamedPath.class,
-            description = "the local directory; a new one is private to you")
+            description = "the local directory; a new directory is accessible only to you")
     private Path given = Path.of("");
 
     public ExportCommand(Shell shell) {

@@ -30,14 +30,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Copies a local directory into the cell. Writes only what differs, and overwrites no change that"
-                    + " somebody makes meanwhile.",
-            "One transaction holds 64 changed files or about 125 in new directories, with 750 KiB"
-                    + " together. A larger import says so first, prunes last, waits at the rate limit, and continues"
-                    + " after a change of leader. --quiet and --json also hide the command that undoes the import.",
-            "--prune refuses a directory with nothing to copy, and keeps a node whose lock is in use at"
-                    + " the start. In the root it keeps acl and services, unless DIR has them. Without --prune, a"
-                    + " file cannot become a directory, or the reverse. An import never overwrites an ephemeral node.",
+            "Copies a local directory into the cell. Writes only the differences, and never overwrites a"
+                    + " concurrent change.",
+            "  lockctl import --dry-run ./settings /ls/local/app",
+            "One transaction holds 64 changed files, or about 125 files in new directories, with a total of 750"
+                    + " KiB. A larger import prints a warning first, prunes last, waits at the rate limit, and continues"
+                    + " after a leader change. --quiet and --json also hide the command that undoes the import.",
+            "--prune rejects a directory with nothing to copy, and keeps a node whose lock is in use when the"
+                    + " import starts. In the root directory it keeps acl and services, unless DIR has them. Without"
+                    + " --prune, a file cannot become a directory, or vice versa. An import never overwrites an ephemeral"
+                    + " node.",
             "`lockctl export --help` explains the patterns and names."
         })
 public final class ImportCommand extends CopyCommand {
@@ -67,7 +69,9 @@ public final class ImportCommand extends CopyCommand {
             description = "changes nothing if it would overwrite or delete a file that is newer than this revision")
     private long unchangedSince = Long.MAX_VALUE;
 
-    @Option(names = "--follow-links", description = "copies what symbolic links lead to, also outside the directory")
+    @Option(
+            names = "--follow-links",
+            description = "copies the targets of symbolic links, even if they are outside the directory")
     private boolean followsLinks;
 
     public ImportCommand(Shell shell) {
