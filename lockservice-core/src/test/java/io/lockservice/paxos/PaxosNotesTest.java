@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the claims in {@code docs/changing/paxos.md}, one by one. */
@@ -194,9 +195,12 @@ final class PaxosNotesTest {
 
     @Test
     void moreProposersCauseMoreRejections() {
-        int two = rejections(2, 24);
-        int eight = rejections(8, 6);
-        assertTrue(eight > 2 * two, "48 values by 2 clients: " + two + " rejections, by 8: " + eight);
+        List<Integer> rejections = Stream.of(1, 2, 4, 8)
+                .map(proposers -> rejections(proposers, 48 / proposers))
+                .toList();
+        String figures = "48 values by 1, 2, 4 and 8 proposers get so many rejections: " + rejections;
+        System.getLogger(PaxosNotesTest.class.getName()).log(System.Logger.Level.INFO, figures);
+        assertTrue(rejections.get(3) > 2 * rejections.get(1), figures);
     }
 
     /** Lets all proposers get {@code each} values chosen, in random order. Returns the number of refusals. */

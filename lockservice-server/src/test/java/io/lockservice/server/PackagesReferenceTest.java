@@ -8,13 +8,14 @@ import io.lockservice.reference.ReferencePage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Generates {@code docs/changing/packages.md} from the top-level packages, and checks its layers against the imports. */
+/** Generates the layers in {@code docs/changing/architecture.md} from the top-level packages, and checks them against the imports. */
 final class PackagesReferenceTest {
     /** {@code packages} is a regular expression for the first word after the module's root package. The root itself has an empty one. */
     private record Layer(String title, String packages) {}
@@ -62,7 +63,7 @@ final class PackagesReferenceTest {
 
     /** The layers are given from the top down. */
     private static void expect(String module, String root, Layer... layers) throws IOException {
-        Map<Integer, Map<String, String>> itemsByLayer = new TreeMap<>();
+        Map<Integer, Set<String>> namesByLayer = new TreeMap<>();
         for (Path file : ReferencePage.sources(module)) {
             String source = Files.readString(file);
             String name = findAll("(?m)^package " + root + "\\.?(.*);", source).get(0);
@@ -74,15 +75,16 @@ final class PackagesReferenceTest {
             }
             boolean isListed = !name.contains(".") || name.matches(layers[layer].packages());
             if (isListed && file.endsWith("package-info.java")) {
-                itemsByLayer
-                        .computeIfAbsent(layer, first -> new TreeMap<>())
-                        .put(name, ReferencePage.item(name.isEmpty() ? root : name, List.of(), firstSentence(source)));
+                namesByLayer
+                        .computeIfAbsent(layer, first -> new TreeSet<>())
+                        .add(name.isEmpty() ? "the root package" : "`" + name + "`");
             }
         }
-        StringBuilder text = new StringBuilder("In `" + module + "`, below `" + root + "`.\n");
-        itemsByLayer.forEach((layer, items) ->
-                text.append("\n### " + layers[layer].title() + "\n\n").append(String.join("", items.values())));
-        new ReferencePage("../changing/packages.md").expect(module, text);
+        StringBuilder text =
+                new StringBuilder("| layer of `" + module + "` | packages in `" + root + "` |\n| --- | --- |\n");
+        namesByLayer.forEach((layer, names) ->
+                text.append("| " + layers[layer].title() + " | " + String.join(", ", names) + " |\n"));
+        new ReferencePage("../changing/architecture.md").expect(module, text);
     }
 
     /** Returns the index of the lowest layer that names the package or a package around it. */
@@ -91,12 +93,5 @@ final class PackagesReferenceTest {
                 .filter(index -> name.matches("(" + layers[index].packages() + ")(\\..*)?"))
                 .max()
                 .orElseThrow(() -> new AssertionError("add the package " + name + " to a layer of this test"));
-    }
-
-    private static String firstSentence(String source) {
-        return findAll("(?s)/\\*\\*(.*?)(?:\\.\\s|<p>|\\*/)", source)
-                .get(0)
-                .replaceAll("\n \\* ?", " ")
-                .replaceAll("\\{@(?:code |link (?:[a-z]+\\.)*)([^}]*)}", "`$1`");
     }
 }
