@@ -19,8 +19,7 @@ type attempt struct {
 	wait, hold time.Duration
 	// timeout is the attempt timeout, which begins when the response is due.
 	timeout time.Duration
-	// The detector prefers a keep-alive (2) as its probe, then a read (1). A write (0) may be waiting for a disk.
-	priority int
+	isWrite bool
 	// Even a replica that is cut off from its cell responds to a stale read.
 	isKeepAlive, isStale bool
 	cancel               context.CancelFunc
@@ -36,6 +35,16 @@ type attempt struct {
 	// A refusal has both a response and an error.
 	response *Response
 	err      error
+}
+
+// priority says which call the detector prefers as its probe. A write may be waiting for a disk.
+func (a *attempt) priority() int {
+	if a.isKeepAlive {
+		return 2
+	} else if a.isWrite {
+		return 0
+	}
+	return 1
 }
 
 // delay is the time since the response was due, or since its last part arrived.

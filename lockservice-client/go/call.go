@@ -230,17 +230,11 @@ func (k *call) check() {
 			k.cell.own.missed(a.replica.address)
 		}
 	}
-	overdue := d.overdue(latest)
-	if !k.isKeepAlive {
-		overdue <<= len(k.open) - 1
-	}
-	if latest.isOvertakenAtProxy() {
-		overdue = shorter(overdue, longer(late, 4*d.responseTime())*time.Duration(len(k.open)))
-	}
 	switch lateAfter := d.late(latest); {
 	case delay < lateAfter:
 		k.due = since(k.started) + lateAfter - delay
-	case delay >= overdue && silence < delay:
+	case delay >= d.repeat(latest, len(k.open)) && silence < delay:
+		d.repeated(latest)
 		k.send(k.nextReplica(), false)
 	// The longer a call has waited while others were served, the less a short silence means.
 	case silence >= longer(lateAfter, k.open[0].delay()/2):
@@ -272,12 +266,7 @@ func (k *call) send(at *replica, isProbe bool) {
 		k.template, _ = prepare(k.Request)
 	}
 	a := &attempt{replica: at, started: time.Now(), wait: k.Wait, timeout: k.attemptTimeout(), isProbe: isProbe}
-	a.isKeepAlive, a.isStale = k.isKeepAlive, strings.Contains(k.Path, "consistency=stale")
-	if k.isKeepAlive {
-		a.priority = 2
-	} else if !k.isWrite {
-		a.priority = 1
-	}
+	a.isWrite, a.isKeepAlive, a.isStale = k.isWrite, k.isKeepAlive, strings.Contains(k.Path, "consistency=stale")
 	a.hold = k.Wait + shorter(time.Duration(k.template.ContentLength)*time.Second/bytesASecond, k.timeout/bodyShare)
 	if k.isPoll && k.Wait > 0 {
 		a.hold += shorter(pollGrace, a.timeout)

@@ -16,6 +16,9 @@ const (
 	keepAliveUrgency = 2
 	// Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
 	maxHTTPProbe = time.Second
+	// Writes may all be waiting for a disk. So after this many retries without a response to any write, they are no
+	// longer retried early.
+	maxWriteRetries = 8
 )
 
 // A failureDetector decides for all calls of a client whether a connection is dead or only slow. While calls are late
@@ -24,7 +27,8 @@ const (
 type failureDetector struct {
 	cell *cell
 	// roundTrip is the recent response time.
-	roundTrip atomic.Int64
+	roundTrip    atomic.Int64
+	writeRetries atomic.Int64
 
 	mutex sync.Mutex
 	// suspects have not responded since an attempt there was late or failed. The value is the start of that attempt.
@@ -56,6 +60,24 @@ func (d *failureDetector) overdue(a *attempt) time.Duration {
 	return longer(a.timeout, 2*d.responseTime())
 }
 
+// repeat says when a call with so many open attempts is repeated, if its address responds to other calls.
+func (d *failureDetector) repeat(latest *attempt, open int) time.Duration {
+	usual := d.overdue(latest)
+	if !latest.isKeepAlive {
+		usual <<= open - 1
+	}
+	if latest.isOvertakenAtProxy() && (!latest.isWrite || d.writeRetries.Load() < maxWriteRetries) {
+		return shorter(usual, longer(late, 4*d.responseTime())*time.Duration(open))
+	}
+	return usual
+}
+
+func (d *failureDetector) repeated(overdue *attempt) {
+	if overdue.isWrite {
+		d.writeRetries.Add(1)
+	}
+}
+
 // suspect makes the client leave the address of this attempt if a later attempt on another connection succeeds first.
 func (d *failureDetector) suspect(a *attempt) {
 	d.mutex.Lock()
@@ -78,11 +100,11 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	now, s := time.Now(), d.search
 	if s == nil || since(s.probed) > maxReconnect {
 		start := now.Add(-waited)
-		s = &replicaSearch{a.priority, start, start, start, map[*replica]time.Time{}, map[*replica]time.Time{}}
+		s = &replicaSearch{a.priority(), start, start, start, map[*replica]time.Time{}, map[*replica]time.Time{}}
 		d.search = s
 	}
-	if a.priority > s.priority {
-		s.priority, s.asked = a.priority, map[*replica]time.Time{}
+	if a.priority() > s.priority {
+		s.priority, s.asked = a.priority(), map[*replica]time.Time{}
 	}
 	if s.asked[a.replica].IsZero() {
 		s.asked[a.replica] = a.started
@@ -104,7 +126,7 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	if isBalanced {
 		interval = shorter(interval, longer(maxHTTPProbe, 2*d.responseTime()))
 	}
-	if s.priority != a.priority {
+	if s.priority != a.priority() {
 		interval = d.overdue(a)
 	} else if isFirstRound {
 		interval = d.late(a)
@@ -126,8 +148,12 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 
 // responded takes note of a final response, and leaves the replicas that this attempt has overtaken.
 func (d *failureDetector) responded(a *attempt) {
+	if a.isWrite {
+		d.writeRetries.Store(0)
+	}
 	if took := since(a.started) - a.wait; took >= 0 {
-		d.roundTrip.Store(int64(longer(took, (d.responseTime()+took)/2)))
+		// The estimate falls slowly, so that a few fast responses do not make the next usual one late.
+		d.roundTrip.Store(int64(longer(took, (3*d.responseTime()+took)/4)))
 	} else {
 		// A wait that a change has ended gives only an upper bound. A follower may get no other responses.
 		d.roundTrip.Store(int64(shorter(d.responseTime(), since(a.started))))

@@ -12,6 +12,7 @@ class Attempt {
     /** The attempt timeout, which begins when the response is due. */
     timeoutMs = 0;
     isKeepAlive = false;
+    isWrite = false;
     /** The detector prefers a keep-alive (2) as its probe, then a read (1). A write (0) may be waiting for a disk. */
     priority = 0;
     /** Even a replica that is cut off from its cell responds to a stale read. */

@@ -4,7 +4,7 @@
 const { randomUUID } = require('node:crypto');
 const { Attempt } = require('./attempt.js');
 const { pause, stopwatch } = require('./clock.js');
-const { LATE_MS, MIN_RECONNECT_MS } = require('./detector.js');
+const { MIN_RECONNECT_MS } = require('./detector.js');
 const { LockServiceError, OutcomeUnknownError, hasCode, unavailable } = require('./errors.js');
 
 /** @typedef {import('./index.d.ts').Reply} Reply */
@@ -175,14 +175,12 @@ class Call {
         const silenceMs = Math.min(...open.map((each) => each.replica.silenceMs()));
         for (const each of open) if (each.delayMs() >= detector.overdueMs(each)) own.missed(each.replica.address);
         const lateMs = detector.lateMs(latest);
-        let overdueMs = detector.overdueMs(latest) * 2 ** (latest.isKeepAlive ? 0 : open.length - 1);
-        if (detector.isOvertakenAtProxy(latest)) {
-            overdueMs = Math.min(overdueMs, Math.max(LATE_MS, 4 * detector.roundTripMs) * open.length);
-        }
         if (delayMs < lateMs) this.#dueMs = this.#nowMs() + lateMs - delayMs;
-        else if (delayMs >= overdueMs && silenceMs < delayMs) this.#send(this.#nextReplica());
-        // The longer a call has waited while others were served, the less a short silence means.
-        else if (silenceMs >= Math.max(lateMs, open[0].delayMs() / 2)) {
+        else if (delayMs >= detector.repeatMs(latest, open.length) && silenceMs < delayMs) {
+            detector.repeated(latest);
+            this.#send(this.#nextReplica());
+        } else if (silenceMs >= Math.max(lateMs, open[0].delayMs() / 2)) {
+            // The longer a call has waited while others were served, the less a short silence means.
             const probed = detector.probe(latest, lateMs);
             if (probed) this.#send(probed, true);
         }
@@ -206,6 +204,7 @@ class Call {
         const isStale = this.#request.path.includes('consistency=stale');
         const attempt = new Attempt(replica, isProbe);
         Object.assign(attempt, { waitMs, holdMs, timeoutMs: this.#attemptTimeoutMs, isKeepAlive, isStale });
+        attempt.isWrite = this.#isWrite;
         attempt.priority = isKeepAlive ? 2 : Number(!this.#isWrite);
         this.#dueMs = this.#nowMs() + holdMs + this.#cell.detector.lateMs(attempt);
         [this.#asks, this.#retry] = [!at, undefined];

@@ -19,6 +19,9 @@ const KEEP_ALIVE_URGENCY = 2;
 /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
 const MAX_HTTP_PROBE_MS = 1_000;
 
+/** Writes may all be waiting for a disk. So after this many retries without a response to any write, they are no longer retried early. */
+const MAX_WRITE_RETRIES = 8;
+
 /** Probes each address once, and then goes around at growing intervals, on new connections. */
 class Search {
     /** The address that was asked longest ago comes first. @type {Set<Replica>} */
@@ -39,6 +42,7 @@ class FailureDetector {
     #suspects = new Map();
     /** @type {Search | undefined} */
     #search;
+    #writeRetries = 0;
     /** The recent response time. */
     roundTripMs = 0;
 
@@ -65,6 +69,18 @@ class FailureDetector {
     /** Whether a later request was served by a proxy that may have chosen another replica for it. @param {Attempt} attempt */
     isOvertakenAtProxy(attempt) {
         return this.isHttpAtProxy(attempt) && attempt.sentMs < attempt.replica.servedSentMs;
+    }
+
+    /** When a call with so many open attempts is repeated, if its address responds to other calls. @param {Attempt} latest @param {number} open */
+    repeatMs(latest, open) {
+        const usualMs = this.overdueMs(latest) * 2 ** (latest.isKeepAlive ? 0 : open - 1);
+        const isEarly = this.isOvertakenAtProxy(latest) && (!latest.isWrite || this.#writeRetries < MAX_WRITE_RETRIES);
+        return isEarly ? Math.min(usualMs, Math.max(LATE_MS, 4 * this.roundTripMs) * open) : usualMs;
+    }
+
+    /** @param {Attempt} overdue */
+    repeated(overdue) {
+        if (overdue.isWrite) this.#writeRetries++;
     }
 
     /** The client leaves the address of this attempt if a later attempt on another connection succeeds first. @param {Attempt} attempt */
@@ -116,7 +132,9 @@ class FailureDetector {
     responded(attempt) {
         const { replica, sentMs, elapsed, waitMs, isStale } = attempt;
         const tookMs = elapsed() - waitMs;
-        if (tookMs >= 0) this.roundTripMs = Math.max(tookMs, (this.roundTripMs + tookMs) / 2);
+        if (attempt.isWrite) this.#writeRetries = 0;
+        // The estimate falls slowly, so that a few fast responses do not make the next usual one late.
+        if (tookMs >= 0) this.roundTripMs = Math.max(tookMs, (3 * this.roundTripMs + tookMs) / 4);
         // A wait that a change has ended gives only an upper bound. A follower may get no other responses.
         else this.roundTripMs = Math.min(this.roundTripMs, elapsed());
         const overtaken = new Set();

@@ -54,8 +54,7 @@ class Attempt:
     # The attempt timeout, which begins when the response is due.
     timeout: float = 0
     is_keep_alive: bool = False
-    # The detector prefers a keep-alive (2) as its probe, then a read (1). A write (0) may be waiting for a disk.
-    priority: int = 0
+    is_write: bool = False
     # Over HTTP, how long the caller's thread can wait for the reply to begin, and then for each of its parts.
     brief: float = 0
     stall: float = 0
@@ -79,6 +78,11 @@ class Attempt:
 
     def left(self) -> float:
         return max(0.001, self.limit - self.started.elapsed())
+
+    @property
+    def priority(self) -> int:
+        """Which call the detector prefers as its probe. A write may be waiting for a disk."""
+        return 2 if self.is_keep_alive else int(not self.is_write)
 
     @property
     def is_stale(self) -> bool:

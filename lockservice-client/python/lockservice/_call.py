@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 from typing import Any, NamedTuple
 
 from ._attempt import Attempt, NotSent, Outcome, Reply
-from ._clock import LATE_SECONDS, POLL_INTERVAL_SECONDS, Stopwatch
+from ._clock import POLL_INTERVAL_SECONDS, Stopwatch
 from ._detector import MIN_RECONNECT_SECONDS
 from ._errors import Error, OutcomeUnknown, Unavailable, refusal
 from ._process import start_thread
@@ -207,15 +207,14 @@ class Call:
             if attempt.delay() >= self._detector.overdue(attempt):
                 self._replicas.own.missed(replica.address)
         late = self._detector.late(latest)
-        overdue = self._detector.overdue(latest) * 2 ** (0 if latest.is_keep_alive else len(self._open) - 1)
-        if self._replicas.is_overtaken_at_proxy(latest, at):
-            overdue = min(overdue, max(LATE_SECONDS, 4 * self._detector.round_trip) * len(self._open))
+        overdue = self._detector.repeat(latest, len(self._open), self._replicas.is_overtaken_at_proxy(latest, at))
         self._due = self._now() + min(max(delay / 4, _CHECK_SECONDS), _MAX_CHECK_SECONDS)
         # The longer a call has waited while others were served, the less a short silence means.
         is_silent = silence >= max(late, next(iter(self._open)).delay() / 2)
         if delay < late:
             self._due = self._now() + late - delay
         elif delay >= overdue and silence < delay:
+            self._detector.repeated(latest)
             self._send(self._next_replica())
         elif is_silent and (probed := self._replicas.probe(latest, at, late)):
             self._send(probed, is_probe=True)
@@ -232,7 +231,7 @@ class Call:
             # The caller needs a response at once now.
             self._wait = 0
         attempt = self._attempt_at(replica)
-        attempt.is_probe, attempt.priority = is_probe, 2 if attempt.is_keep_alive else int(not self._is_write)
+        attempt.is_probe, attempt.is_write = is_probe, self._is_write
         if len(self._open) >= _MAX_OPEN_ATTEMPTS:
             # The oldest attempt is the first to get its response on a slow link.
             self._abandon(list(self._open)[1])

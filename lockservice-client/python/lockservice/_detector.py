@@ -25,6 +25,10 @@ _KEEP_ALIVE_URGENCY = 2
 # Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
 _MAX_HTTP_PROBE_SECONDS = 1
 
+# Writes may all be waiting for a disk. So after this many retries without a response to any write, they are no longer
+# retried early.
+_MAX_WRITE_RETRIES = 8
+
 
 class _Search:
     """Probes each address once, and then goes around at growing intervals, on new connections."""
@@ -46,6 +50,7 @@ class FailureDetector:
         # The addresses that have not responded since an attempt there was late or failed, and when that was sent.
         self._suspects: dict[Replica, float] = {}
         self._search: _Search | None = None
+        self._write_retries = 0
 
     def late(self, attempt: Attempt) -> float:
         return min(max(LATE_SECONDS, 2 * self.round_trip), attempt.timeout)
@@ -54,6 +59,15 @@ class FailureDetector:
         """Keep-alives overlap on a slow link, so that the lease is renewed more often than once in a round trip."""
         limit = 2 * attempt.timeout if attempt.is_keep_alive else math.inf
         return min(max(attempt.timeout, 2 * self.round_trip), limit)
+
+    def repeat(self, latest: Attempt, open_count: int, is_overtaken_at_proxy: bool) -> float:
+        """When a call with so many open attempts is repeated, if its address responds to other calls."""
+        usual = self.overdue(latest) * 2.0 ** (0 if latest.is_keep_alive else open_count - 1)
+        is_early = is_overtaken_at_proxy and (not latest.is_write or self._write_retries < _MAX_WRITE_RETRIES)
+        return min(usual, max(LATE_SECONDS, 4 * self.round_trip) * open_count) if is_early else usual
+
+    def repeated(self, overdue: Attempt) -> None:
+        self._write_retries += overdue.is_write
 
     def suspect(self, attempt: Attempt, replica: Replica) -> None:
         """The client leaves this replica if a later attempt on another connection succeeds first."""
@@ -101,8 +115,11 @@ class FailureDetector:
     def responded(self, attempt: Attempt, replica: Replica) -> set[Replica]:
         """Takes note of a final response. Returns the replicas that this attempt has overtaken."""
         elapsed, search, overtaken = attempt.started.elapsed(), self._search, set()
+        if attempt.is_write:
+            self._write_retries = 0
         if (took := elapsed - attempt.wait) >= 0:
-            self.round_trip = max(took, (self.round_trip + took) / 2)
+            # The estimate falls slowly, so that a few fast responses do not make the next usual one late.
+            self.round_trip = max(took, (3 * self.round_trip + took) / 4)
         else:
             # A wait that a change has ended gives only an upper bound. A follower may get no other responses.
             self.round_trip = min(self.round_trip, elapsed)

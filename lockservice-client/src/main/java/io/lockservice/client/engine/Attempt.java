@@ -49,7 +49,11 @@ final class Attempt {
 
     /** Which call the detector prefers as its probe. A write may be waiting for a disk, and a keep-alive also renews a lease. */
     int priority() {
-        return isKeepAlive() ? 2 : operation.isWrite() ? 0 : 1;
+        return isKeepAlive() ? 2 : isWrite() ? 0 : 1;
+    }
+
+    boolean isWrite() {
+        return operation.isWrite() && !isKeepAlive();
     }
 
     boolean isLongPoll() {

@@ -369,6 +369,7 @@ public final class Attempts {
         if (leftMs() <= 0 || (resent == null && delayMs >= overdueMs)) {
             timedOut();
         } else if (delayMs >= overdueMs && silentMs < delayMs) {
+            detector.repeated(attempt);
             send(nextAddress());
         } else {
             after(Math.max(lateMs - delayMs, CHECK_MS), () -> check(attempt));

@@ -27,6 +27,9 @@ final class FailureDetector {
     /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
     private static final long MAX_HTTP_PROBE_MS = 1_000;
 
+    /** Writes may all be waiting for a disk. So after this many retries without a response to any write, they are no longer retried early. */
+    private static final int MAX_WRITE_RETRIES = 8;
+
     private final Failover failover;
     private final Map<Address, Long> respondedNanos = new HashMap<>();
 
@@ -42,6 +45,7 @@ final class FailureDetector {
     /** The addresses whose last response came over plain HTTP, and when its request was sent. */
     private final Map<Address, Long> withoutChannel = new HashMap<>();
 
+    private int writeRetries;
     private int priority;
     private long startNanos;
     private long probedMs;
@@ -78,7 +82,13 @@ final class FailureDetector {
     /** When a call with so many open attempts is repeated, if its address responds to other calls. */
     long repeatMs(Attempt latest, int open) {
         long usualMs = overdueMs(latest) << (latest.isKeepAlive() ? 0 : open - 1);
-        return isOvertakenAtProxy(latest) ? Math.min(usualMs, Math.max(LATE_MS, 2 * slowMs()) * open) : usualMs;
+        boolean isEarly = isOvertakenAtProxy(latest) && (!latest.isWrite() || writeRetries < MAX_WRITE_RETRIES);
+        return isEarly ? Math.min(usualMs, Math.max(LATE_MS, 2 * slowMs()) * open) : usualMs;
+    }
+
+    /** The call of this attempt is repeated after {@link #repeatMs}. */
+    void repeated(Attempt overdue) {
+        writeRetries += overdue.isWrite() ? 1 : 0;
     }
 
     /** The time since the last final response from this address. */
@@ -146,8 +156,10 @@ final class FailureDetector {
         } else {
             withoutChannel.put(attempt.address, attempt.sentNanos);
         }
+        writeRetries = attempt.isWrite() ? 0 : writeRetries;
         long tookMs = attempt.tookMs();
-        roundTripMs = tookMs < 0 ? roundTripMs : Math.max(tookMs, (roundTripMs + tookMs) / 2);
+        // The estimate falls slowly, so that a few fast responses do not make the next usual one late.
+        roundTripMs = tookMs < 0 ? roundTripMs : Math.max(tookMs, (3 * roundTripMs + tookMs) / 4);
         Address address = attempt.address;
         Map<Address, Long> left = new HashMap<>(suspects);
         left.values().removeIf(sentNanos -> attempt.sentNanos - sentNanos <= 0);

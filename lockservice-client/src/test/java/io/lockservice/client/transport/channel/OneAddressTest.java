@@ -157,6 +157,36 @@ final class OneAddressTest {
                 .allMatch(call -> Objects.requireNonNull(call.push()).end().isComplete());
     }
 
+    @Test
+    void writesThatWaitForADiskAreRarelyRepeatedWithoutChannels() {
+        List<Call> writes = new ArrayList<>();
+        LockServiceClient client = behindPlainProxy(call -> call.method().equals(HttpMethod.PUT) && writes.add(call));
+        for (int i = 0; i < 100; i++) {
+            client.execute(Operation.put("/v1/files/ls/local/x"));
+        }
+        for (int ms = 0; ms < 8_500; ms += 20) {
+            client.execute(READ);
+            fixture.time.advanceMs(20);
+        }
+        assertThat(writes).hasSizeLessThanOrEqualTo(218);
+    }
+
+    @Test
+    void aSlowCellCostsFewConnections() {
+        LockServiceClient client = client(A);
+        fixture.session(client);
+        Random random = new Random(1);
+        fixture.network.proxy(call -> {
+            fixture.network.latencyMs(random.nextInt(400, 2_000));
+            return null;
+        });
+        for (int i = 0; i < 200; i++) {
+            client.execute(READ);
+            fixture.time.advanceMs(5_000);
+        }
+        assertThat(proxy.dialled).isLessThanOrEqualTo(8);
+    }
+
     /** A client behind a proxy without WebSockets. The calls that {@code hangs} selects never get a response. */
     private LockServiceClient behindPlainProxy(Predicate<Call> hangs) {
         Transport proxy = new Transport() {
