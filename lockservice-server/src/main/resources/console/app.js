@@ -68,7 +68,7 @@ function usePlace() {
 }
 
 /** The cell, with `asked`, the replica that served this page, `ready`, its health, and `seen`, the time. */
-async function look(signal) {
+async function readCell(signal) {
     const health = await getRaw('health/ready', signal);
     const asked = Number(health.headers.get('Lockservice-Replica'));
     const ready = await health.json();
@@ -129,7 +129,7 @@ function Who({user, loggedOut}) {
 }
 
 function App() {
-    const {data: cell, problem, reload} = useLive(look, 1_000);
+    const {data: cell, problem, reload} = useLive(readCell, 1_000);
     if (problem && problem.code === 'unauthenticated') return html`<${Login} problem=${problem} done=${reload} />`;
     // Nothing that one user has seen stays for the next.
     return html`<${Frame} cell=${cell} problem=${problem} reload=${reload} key=${login.hasToken()} />`;

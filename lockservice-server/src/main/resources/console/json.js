@@ -5,7 +5,7 @@ const LITERAL = /(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null)
 const TOKEN = `[ \\t\\r\\n]*(?:([{}[\\],:])|(${STRING.source})|(${LITERAL.source})|)`;
 
 /** Deeper levels are not indented further, because the spaces would fill the memory. */
-const MOST_LEVELS = 32;
+const MAX_LEVELS = 32;
 
 /** The `kind` of a token is its punctuation mark, `string` or `literal`. The last token is `end` or `bad`. */
 function* tokens(text) {
@@ -68,7 +68,7 @@ export function indented(text) {
     for (const {kind, word} of tokens(text)) {
         if (closes(kind)) level--;
         const beginsLine = closes(kind) ? !opens(before) : opens(before) || before === ',';
-        if (beginsLine) result += `\n${'  '.repeat(Math.min(level, MOST_LEVELS))}`;
+        if (beginsLine) result += `\n${'  '.repeat(Math.min(level, MAX_LEVELS))}`;
         result += kind === ':' ? ': ' : word;
         if (opens(kind)) level++;
         before = kind;

@@ -102,7 +102,7 @@ async function sessionsOf(holders, user, signal) {
 /** A file that was made for its lock is deleted when nobody holds the lock or waits for it. */
 const GONE = {mode: 'free', holders: [], waiters: [], holderCount: 0, waiterCount: 0, delayRemainingMs: 0, isGone: true};
 
-async function look(name, signal) {
+async function readLock(name, signal) {
     try {
         return await getPart(`v1/locks${inUrl(name)}`, `entries=${SHOWN}`, signal);
     } catch (problem) {
@@ -135,7 +135,7 @@ function Lock({cell, user, name}) {
     const [chosen, setChosen] = useState();
     const [released, setReleased] = useState();
     const {data: lock, problem, reload} = useLive(async signal => {
-        const seen = await look(name, signal);
+        const seen = await readLock(name, signal);
         return {...seen, sessions: await sessionsOf(seen.holders, user, signal)};
     }, 1_000);
     const mayForce = useIsNamed(cell, user, name, 'change');
