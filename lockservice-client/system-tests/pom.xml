@@ -118,7 +118,7 @@
     </dependency>
     <dependency>
       <groupId>io.smallrye.stork</groupId>
-      <artifactId>stork-api</artifactId>
+      <artifactId>stork-core</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
