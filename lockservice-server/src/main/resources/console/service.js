@@ -35,8 +35,8 @@ function rowsOf({instances, drains}, search) {
         .sort((a, b) => ORDER.indexOf(a.status) - ORDER.indexOf(b.status));
 }
 
-function Summary({instances}) {
-    const counts = countsOf(instances);
+function Summary({instances, retired}) {
+    const counts = {...countsOf(instances), retired};
     return html`<p class="summary"><${Condition} counts=${counts} />
         <span class="quiet">${STATUSES.map(({status}) => `${count(counts[status])} ${status}`).join(', ')}</span></p>`;
 }
@@ -108,7 +108,7 @@ export function Service({cell, user, service, search, onSearch}) {
         ${outcome && html`<${Outcome} text=${outcome} />`}
         <${Problem} problem=${problem} />
         ${data && html`
-            <div class="title">${data.exists !== false && html`<${Summary} instances=${data.instances} />`}
+            <div class="title">${data.exists !== false && html`<${Summary} instances=${data.instances} retired=${data.retired} />`}
                 ${mayDrain && html`<button type="button" onClick=${() => setChosen({Dialog: DrainAhead})}>Drain an absent id</button>`}</div>
             ${mayDrain === false && html`<${NoDrains} user=${user} />`}
             <${LongTable} label="Instances, the worst first" kind="instances" keyOf=${each => each.id} rows=${rows} what=${search}

@@ -387,6 +387,14 @@ class ConsoleServicesTest {
 
     @Test
     @Order(12)
+    void thePageOfAServiceWithOnlyADrainDoesNotReportItAsDown() throws Exception {
+        calls.send("PUT", "/v1/nodes/ls/local/services/preview", "{}");
+        calls.send("PUT", "/v1/services/preview/a/drain", "{\"absent\":true}");
+        browser.go("services/preview", "only old drains");
+    }
+
+    @Test
+    @Order(13)
     void withoutALeaderThePagesShowWhatTheReplicaKnows() throws Exception {
         cell.stop(2, 3);
         browser.await("The cell has no leader.");

@@ -3323,6 +3323,7 @@ components:
         absentDrains: {type: array, description: 'with `status=any`, the drained ids that are not registered now', items: {type: string}}
         drains: {type: array, description: 'with `status=any`, the drains of those ids', items: {$ref: '#/components/schemas/Drain'}}
         exists: {type: boolean, description: 'with `status=any`, whether the service has a directory. Without one, its name may be mistyped'}
+        retired: {type: boolean, description: 'with `status=any`, whether only old drains are left of the service, so that it is not down'}
         departures:
           type: array
           description: with `status=any`, up to 20 instances that have left, the latest first. Each replica keeps them in its memory

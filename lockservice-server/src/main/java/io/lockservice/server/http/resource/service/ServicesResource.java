@@ -148,6 +148,7 @@ public final class ServicesResource {
                     VerdictJson.drain(to, each.getValue());
                 });
                 json.writeBooleanField("exists", view.exists(name));
+                json.writeBooleanField("retired", view.isRetired(name));
                 JsonText.objects(json, "departures", view.departures(name, principal), VerdictJson::departure);
                 JsonText.time(json, "departuresSince", view.departuresSinceMs(name));
             }
