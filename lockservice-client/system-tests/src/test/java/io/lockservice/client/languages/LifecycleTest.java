@@ -232,7 +232,7 @@ class LifecycleTest {
     }
 
     @Test
-    @Row("An operator ends the session")
+    @Row("An operator closes the session")
     void anOperatorEndsTheSession() throws Exception {
         startPrograms(LONG, LONG);
         each(actor -> {
@@ -376,7 +376,7 @@ class LifecycleTest {
     }
 
     @Test
-    @Row("A temporary error ends the work")
+    @Row("The callback fails with a temporary error")
     void aTemporaryErrorEndsTheWork() throws Exception {
         startPrograms(LONG, LONG);
         each(actor -> {
@@ -439,7 +439,7 @@ class LifecycleTest {
     }
 
     @Test
-    @Row("The work fails by itself")
+    @Row("The callback fails with another error")
     void theWorkFailsByItself() throws Exception {
         startPrograms(LONG, LONG);
         each(actor -> {
@@ -463,7 +463,7 @@ class LifecycleTest {
     }
 
     @Test
-    @Row("The work returns")
+    @Row("The callback returns")
     void theWorkReturns() throws Exception {
         startPrograms(LONG, LONG);
         each(actor -> {
@@ -507,7 +507,7 @@ class LifecycleTest {
     }
 
     @Test
-    @Row("The program closes its client")
+    @Row("The application closes its client")
     void theProgramClosesItsClient() throws Exception {
         startPrograms(LONG, LONG);
         each(actor -> {
@@ -603,7 +603,7 @@ class LifecycleTest {
     }
 
     @Test
-    @Row("The work outlasts the close")
+    @Row("The callback is still running after the client has closed")
     void theWorkOutlastsTheClose() throws Exception {
         startPrograms(DEFAULT_LEASE, SHORT_TIMEOUT);
         each(actor -> {
