@@ -1,6 +1,9 @@
 package io.lockservice;
 
-/** A {@link LeaderWork} without the type of its exception, which Kotlin cannot infer for a lambda. Java programs do not need it. */
+/**
+ * A {@link LeaderWork} without a type parameter for its exception, because Kotlin cannot infer that type for a lambda. Java code does not
+ * need this interface.
+ */
 @FunctionalInterface
 public interface AnyLeaderWork {
     /** See {@link LeaderWork#lead}. */

@@ -10,7 +10,8 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The methods of {@link LockService} in a form that returns futures. They never block, so you can call them on an event loop.
+ * Asynchronous versions of the methods of {@link LockService}. These methods return futures and never block, so you can call them on an
+ * event loop.
  *
  * <p>Futures complete on one of the client's daemon threads, where dependent stages may block. All failures, including invalid arguments,
  * are reported through the future.
@@ -21,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>Cancelling a dependent stage does not cancel the call, and neither does a {@code get} that times out. To limit the wait for a lock,
  * pass a duration to {@code requestLock}.
  *
- * <p>The calls that wait for a lock are named differently from their blocking forms, so that code which ignores the future is not mistaken
- * for code that waits.
+ * <p>The methods that wait for a lock have different names than their blocking versions, so that a reader does not mistake code that
+ * ignores the future for code that waits for the lock.
  */
 public interface AsyncLockService {
     /**
@@ -45,17 +46,17 @@ public interface AsyncLockService {
     }
 
     /**
-     * Makes this program a candidate in an election, like {@link LockService#elect}. The future completes when the candidacy has ended.
-     * Cancel it to end the candidacy. A failure is also logged.
+     * Joins a leader election, like {@link LockService#elect}. The future completes when this process has left the election. To leave the
+     * election, cancel the future. If the future fails, the client also logs the failure.
      */
     CompletableFuture<Void> startCandidacy(String name, LeaderWork<?> work, LockOption... options);
 
-    /** The same without options, for a trailing lambda of Kotlin. */
+    /** Joins a leader election without options. This overload accepts a Kotlin trailing lambda. */
     default CompletableFuture<Void> startCandidacy(String name, LeaderWork<?> work) {
         return startCandidacy(name, work, new LockOption[0]);
     }
 
-    /** The same for a trailing lambda, with options. */
+    /** Joins a leader election with options. This method accepts a Kotlin trailing lambda. */
     default CompletableFuture<Void> startCandidacyWith(String name, List<LockOption> options, LeaderWork<?> work) {
         return startCandidacy(name, work, options.toArray(LockOption[]::new));
     }
@@ -113,7 +114,7 @@ public interface AsyncLockService {
     /** See {@link LockService#follow}. */
     CompletableFuture<Subscription> follow(String service, Listener<List<Endpoint>> listener, String... tags);
 
-    /** The same without tags, for a trailing lambda of Kotlin. */
+    /** Watches a service without filtering by tags. This overload accepts a Kotlin trailing lambda. */
     default CompletableFuture<Subscription> follow(String service, Listener<List<Endpoint>> listener) {
         return follow(service, listener, new String[0]);
     }

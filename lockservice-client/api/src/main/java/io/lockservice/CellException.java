@@ -2,13 +2,13 @@ package io.lockservice;
 
 import org.jspecify.annotations.Nullable;
 
-/** A call has failed. It has had no effect, unless this is an {@link UnknownOutcomeException}. */
+/** Thrown when a call fails. The call had no effect, unless this exception is an {@link UnknownOutcomeException}. */
 public class CellException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String code;
 
-    /** Creates an exception with a {@link #code} and an explanation. */
+    /** Creates an exception with an error {@link #code} and a detail message. */
     public CellException(String code, String detail, @Nullable Throwable cause) {
         super(code + ": " + detail, cause);
         this.code = code;

@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** One version of a file. Immutable. */
+/** One version of a file that is stored in the cell. Instances are immutable. */
 public final class CellFile {
     private final byte[] content;
     private final String version;
 
-    /** Creates a value with a copy of {@code content}. */
+    /** Creates a file version that contains a copy of {@code content}. */
     public CellFile(byte[] content, String version) {
         this.content = content.clone();
         this.version = version;
@@ -27,8 +27,8 @@ public final class CellFile {
     }
 
     /**
-     * Returns the file's version, an opaque string for {@link WriteOption#ifVersion}. It changes with each write, and if the file is
-     * created again.
+     * Returns the file's version, an opaque string that you can pass to {@link WriteOption#ifVersion}. The version changes with each write,
+     * and when the file is deleted and recreated.
      */
     public String version() {
         return version;

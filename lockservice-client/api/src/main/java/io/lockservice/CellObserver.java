@@ -3,22 +3,27 @@ package io.lockservice;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Hears of a client's calls and of its connection, for metrics, traces and health reports. The client logs what an observer throws. */
+/**
+ * Receives notifications about a client's calls and its connection state, for use in metrics, tracing and health reporting. If an observer
+ * throws an exception, the client logs it.
+ */
 public interface CellObserver {
     /**
-     * A call begins. This method runs on the caller's thread, so it sees the caller's trace. It must not block.
+     * Called when a call starts. This method runs on the caller's thread, so it sees the caller's trace context. It must not block.
      *
-     * @param call the name of the blocking method, such as {@code lock} or {@code commit}, also for {@link LockService#async()}
-     * @param name the lock, file or service, as the caller gave it; empty if there is none
-     * @return an action for the end of the call. It gets the failure, or null after a success
+     * @param call the name of the blocking method, such as {@code lock} or {@code commit}, even if the call was made through
+     *     {@link LockService#async()}
+     * @param name the name of the lock, file or service as the caller specified it, or an empty string if the call has no such name
+     * @return an action that runs when the call completes. The action receives the exception if the call failed, or null if it succeeded
      */
     default Consumer<@Nullable Throwable> started(String call, String name) {
         return failure -> {};
     }
 
     /**
-     * The cell answers, or no replica does. Calls come as for {@link LockService#watch}, from the time when the client knows. It learns
-     * only from its own requests, which a lock, a watch or a registration sends all the time.
+     * Called with true when the cell is responding, and with false when no replica responds. The first call is made as soon as the client
+     * knows the connection state, and the delivery guarantees of {@link LockService#watch} apply. The client learns the state only from its
+     * own requests. It sends requests continuously while it has a lock, a watch or a registration.
      */
     default void connected(boolean isConnected) {}
 }

@@ -5,24 +5,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An instance of a service. Immutable.
+ * An instance of a service. Endpoints are immutable.
  *
- * @param id unique in its service. Use the same one after a restart
+ * @param id the instance id, which must be unique within the service. Use the same id after a restart
  * @param address an IP address or a host name, without a port
- * @param port 1 to 65,535
- * @param tags labels by which callers select instances
- * @param metadata anything else that callers should know
- * @param weight its share of the requests relative to other instances, 1 to 65,535
+ * @param port the port, from 1 to 65,535
+ * @param tags labels that callers can use to filter instances
+ * @param metadata any additional information for callers
+ * @param weight the instance's share of the requests relative to other instances, from 1 to 65,535
  */
 public record Endpoint(
         String id, String address, int port, List<String> tags, Map<String, String> metadata, int weight) {
-    /** Copies the collections. */
+    /** Creates an endpoint with immutable copies of the tags and metadata. */
     public Endpoint {
         tags = List.copyOf(tags);
         metadata = Map.copyOf(metadata);
     }
 
-    /** Creates an instance without tags or metadata, with the weight 1. */
+    /** Creates an endpoint that has no tags or metadata, and a weight of 1. */
     public static Endpoint of(String id, String address, int port) {
         return new Endpoint(id, address, port, List.of(), Map.of(), 1);
     }
@@ -32,7 +32,7 @@ public record Endpoint(
         return new Endpoint(id, address, port, List.of(values), metadata, weight);
     }
 
-    /** Returns a copy with one more entry of metadata. */
+    /** Returns a copy with an additional metadata entry. */
     public Endpoint withMetadata(String key, String value) {
         Map<String, String> more = new HashMap<>(metadata);
         more.put(key, value);

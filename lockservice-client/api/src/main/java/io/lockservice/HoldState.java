@@ -6,14 +6,15 @@ public enum HoldState {
     HELD,
 
     /**
-     * The application still holds the lock, but should finish its work and return. The client is shutting down, the candidacy has ended,
-     * the leader has stepped down, or the shard is moving. The client keeps renewing the lease, so a last write is still protected.
+     * The application still holds the lock, but should finish its work and return. The client is shutting down, the process has left the
+     * election, the leader has stepped down, or the shard is being reassigned. The client keeps renewing the lease, so a final write is
+     * still protected by the lock.
      */
     STOPPING,
 
-    /** The lock is lost, and another program may hold it. Do not use the protected resource without a fencing token. */
+    /** The lock has been lost, and another process may hold it. Do not use the protected resource without a fencing token. */
     LOST,
 
-    /** The hold was closed before any loss. */
+    /** The hold was closed, and the lock had not been lost before that. */
     RELEASED
 }

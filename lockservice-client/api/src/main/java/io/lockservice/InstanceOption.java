@@ -3,19 +3,22 @@ package io.lockservice;
 import io.lockservice.spi.Options;
 import java.util.Map;
 
-/** An option for the registration of an instance. Create options with the static factory methods. */
+/** An option for registering a service instance. Create options with the static factory methods. */
 public interface InstanceOption {
-    /** The instance gets no traffic before {@link Registration#reportUp}. */
+    /** Registers the instance as down, so that it receives no traffic until you call {@link Registration#reportUp}. */
     static InstanceOption down(String reason) {
         return new Options.Down(reason);
     }
 
-    /** The instance gets traffic only while the cell's requests for this path succeed, such as {@code /health}. */
+    /**
+     * Adds an HTTP health check for the given path, such as {@code /health}. The instance receives traffic only while the cell's requests
+     * to that path succeed.
+     */
     static InstanceOption httpCheck(String path) {
         return check(Map.of("http", path));
     }
 
-    /** Any other check, with the fields of the HTTP API, such as {@code Map.of("tcp", true, "intervalMs", 1000)}. */
+    /** Adds any other health check, specified with the fields of the HTTP API, such as {@code Map.of("tcp", true, "intervalMs", 1000)}. */
     static InstanceOption check(Map<String, ?> fields) {
         return new Options.Check(Map.copyOf(fields));
     }

@@ -1,10 +1,10 @@
 package io.lockservice;
 
 /**
- * The winner of an election, as the cell sees it.
+ * The current leader of an election, or the holder of a lock, as reported by the cell.
  *
- * @param client the {@linkplain LockService.Builder#name name} of its client
- * @param note its {@linkplain LockOption#note note}, such as its address
- * @param token the {@linkplain Hold#token token} of its leadership
+ * @param client the {@linkplain LockService.Builder#name name} of the leader's client
+ * @param note the leader's {@linkplain LockOption#note note}, such as its address
+ * @param token the leader's {@linkplain Hold#token fencing token}
  */
 public record Leader(String client, String note, long token) {}

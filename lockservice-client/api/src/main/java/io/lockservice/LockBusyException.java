@@ -3,19 +3,22 @@ package io.lockservice;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The lock was not free in time: somebody holds it, or its lock-delay has not ended. The code is {@code lock-held}. */
+/**
+ * Thrown when a lock does not become free within the wait time, because another client holds it or its lock-delay has not elapsed. The
+ * error code is {@code lock-held}.
+ */
 public final class LockBusyException extends CellException {
     private static final long serialVersionUID = 1L;
 
     private final String name;
     private final LockHolder[] holders;
 
-    /** Creates an exception with an explanation, but without a name or holders. */
+    /** Creates an exception with a detail message, but without a lock name or holders. */
     public LockBusyException(String detail, @Nullable Throwable cause) {
         this(detail, "", List.of(), cause);
     }
 
-    /** Creates an exception with an explanation, the name of the lock and its known holders. */
+    /** Creates an exception with a detail message, the name of the lock, and the lock's known holders. */
     public LockBusyException(String detail, String name, List<LockHolder> holders, @Nullable Throwable cause) {
         super("lock-held", detail, cause);
         this.name = name;
@@ -31,8 +34,8 @@ public final class LockBusyException extends CellException {
     }
 
     /**
-     * Returns the holders that the cell reported. The list is empty during a lock-delay, if this client may not read the lock, or if the
-     * holder released the lock just as the wait expired.
+     * Returns the holders that the cell reported. The list is empty during a lock-delay, if this client does not have permission to read
+     * the lock, or if the holder released the lock just as the wait timed out.
      */
     public List<LockHolder> holders() {
         return List.of(holders);

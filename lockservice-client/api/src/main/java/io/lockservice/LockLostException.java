@@ -3,11 +3,11 @@ package io.lockservice;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock is no longer held. The error code is:
+ * Thrown when a lock is no longer held. The error code is:
  *
  * <ul>
- *   <li>{@code lock-lost} if {@link Hold#close} threw this exception. {@link Hold#state} tells a loss from a stop;
- *   <li>{@code sequencer-invalid} if the cell or a {@link Fence} refused a fenced write.
+ *   <li>{@code lock-lost} if {@link Hold#close} threw this exception. Use {@link Hold#state} to distinguish a loss from a graceful stop;
+ *   <li>{@code sequencer-invalid} if the cell or a {@link Fence} rejected a fenced write.
  * </ul>
  *
  * <p>Not to be confused with {@code LostLockException}, which belongs to the lower-level {@code LockServiceClient} API.
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class LockLostException extends CellException {
     private static final long serialVersionUID = 1L;
 
-    /** Creates an exception with the code {@code lock-lost} or {@code sequencer-invalid}, and an explanation. */
+    /** Creates an exception with the code {@code lock-lost} or {@code sequencer-invalid}, and a detail message. */
     public LockLostException(String code, String detail, @Nullable Throwable cause) {
         super(code, detail, cause);
     }

@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The locks, elections, files and services of a cell. Create one per program, and share it between threads.
+ * A client for the distributed locks, leader elections, files and service registry of a <em>cell</em>, which is a lockservice cluster.
+ * Create one client per process, and share it between threads.
  *
  * <pre>{@code
  * try (var cell = LockService.connect();
@@ -22,15 +23,15 @@ import java.util.SortedMap;
  * }
  * }</pre>
  *
- * <p>Each method that declares {@link InterruptedException} blocks, and an interrupt cancels the call. The cell may still execute a write
- * that was already sent. On an event loop, use {@link #async()} instead.
+ * <p>Every method that declares {@link InterruptedException} blocks, and interrupting the thread cancels the call. The cell may still
+ * execute a write that was already sent. On an event loop, use {@link #async()} instead.
  *
- * <p>The client retries a call across all replicas until the call times out. The cell detects retries, so it never executes a write twice.
- * A call that fails throws a {@link CellException}, or an {@link IllegalArgumentException} if an argument is invalid.
+ * <p>The client retries a call on all replicas until the call times out. The cell detects retries, so it never executes a write twice. A
+ * failed call throws a {@link CellException}, or an {@link IllegalArgumentException} if an argument is invalid.
  *
- * <p>Listeners and the work of leaders run on daemon threads of this object, where they may block.
+ * <p>Listeners and leader callbacks run on the client's daemon threads, where they may block.
  *
- * <p>Later releases may add methods to the interfaces of this package, so implement them only in tests.
+ * <p>Later releases may add methods to the interfaces in this package, so implement these interfaces only in tests.
  */
 public interface LockService extends AutoCloseable {
     /**
@@ -42,77 +43,85 @@ public interface LockService extends AutoCloseable {
         return builder().urls(urls).connect();
     }
 
-    /** Returns a builder for a client that needs more settings than its URLs. */
+    /** Returns a builder for a client that needs other settings in addition to its URLs. */
     static Builder builder() {
         return new Builder();
     }
 
     /**
-     * Waits until this program holds the lock. Use the result in a {@code try} statement.
+     * Acquires a lock, and blocks until it is available. Use the returned hold in a try-with-resources statement.
      *
-     * <p>Programs get the lock in the order of their arrival. The threads of one program queue among themselves, and enter the cell's queue
-     * one at a time. Once this client has reached the cell, the call keeps waiting through outages.
+     * <p>Processes acquire the lock in the order in which they requested it. The threads of one process first queue inside the client, and
+     * join the cell's queue one at a time. Once this client has reached the cell, the call keeps waiting through outages.
      *
-     * <p>Without {@link LockOption#reentrant}, this call fails if the calling thread has taken the same lock, and still holds it.
-     * If you expect another thread to close that hold, wait with {@link #tryLock} or {@link #async()}, which skip this check.
+     * <p>Without {@link LockOption#reentrant}, this call fails if the calling thread has acquired the same lock and still holds it. If you
+     * expect another thread to close that hold, wait with {@link #tryLock} or {@link #async()}, which skip this check.
      *
-     * @param name the name of a node, such as {@code /ls/local/app/nightly}. The node need not exist
+     * @param name the name of the lock, such as {@code /ls/local/app/nightly}. No file or directory with that name has to exist
      * @throws CellException with the code {@code deadlock} if this thread already holds the lock
      */
     Hold lock(String name, LockOption... options) throws InterruptedException;
 
     /**
-     * Same as {@link #lock}, but waits at most this long for other holders. {@link Duration#ZERO} takes the lock only if it is free.
+     * Same as {@link #lock}, but waits at most {@code wait} for other holders to release the lock. {@link Duration#ZERO} acquires the lock
+     * only if it is free.
      *
-     * @throws LockBusyException if the lock was not free in time
-     * @throws UnavailableException if the cell has not answered about two seconds after the end of {@code wait}
+     * @throws LockBusyException if the lock did not become free within the wait time
+     * @throws UnavailableException if the cell has still not responded about two seconds after {@code wait} has elapsed
      */
     Hold tryLock(String name, Duration wait, LockOption... options) throws InterruptedException;
 
     /**
-     * Waits until this program holds all these locks. It takes them in the order of their names, so two such calls cannot deadlock.
+     * Acquires all of the given locks, and blocks until they are available. The client acquires the locks in the order of their names, so
+     * two calls to this method cannot deadlock.
      *
-     * <p>The hold is lost if any of the locks is. Its token is good for the resources of all. Once the client knows that one lock has
-     * ended, the cell refuses each new write that this hold fences. The cell itself checks only the last lock. So if an operator releases
-     * another one, a write that began before the news can succeed, and a sequencer that was read before it stays valid for a while.
+     * <p>The returned hold is lost as soon as any of its locks is lost. You can use its token to fence the resources of all the locks. Once
+     * the client knows that one of the locks has been lost or released, the cell rejects every new write that is fenced by this hold. The
+     * cell itself checks only the last lock. If an operator releases one of the other locks, a write that was sent before the client
+     * learned of the release can still succeed, and a sequencer that was obtained before then remains valid for a while.
      */
     default Hold lockAll(Collection<String> names, LockOption... options) throws InterruptedException {
         throw Providers.missing(this);
     }
 
-    /** Same as {@link #lockAll}, with a limit like that of {@link #tryLock}. After a failure, the client releases all. */
+    /**
+     * Same as {@link #lockAll}, but limits the wait time like {@link #tryLock}. If the call fails, the client releases any locks that the
+     * call has acquired.
+     */
     default Hold tryLockAll(Collection<String> names, Duration wait, LockOption... options)
             throws InterruptedException {
         throw Providers.missing(this);
     }
 
     /**
-     * Makes this program a candidate in an election, and runs {@code work} each time it wins. This call blocks until the candidacy ends.
+     * Joins a leader election, and runs the callback {@code work} each time this process becomes the leader. This call blocks until the
+     * process leaves the election.
      *
-     * <p>The program stops leading when the work returns. So if the work starts other threads to do its job, it must then block in
-     * {@link Hold#waitLost()}.
+     * <p>The process stops being the leader when the callback returns. A callback that starts other threads to do the leader's work must
+     * therefore block in {@link Hold#waitLost()}.
      *
-     * <p>If the leadership is lost, the client interrupts the work. Once the work has ended, the program rejoins the election. An exception
-     * that the work throws after the loss is logged, not rethrown. So is a temporary failure of a call to the cell, such as an
-     * {@link UnavailableException}, also as the cause of another exception: the program hands over, and rejoins after a short pause.
+     * <p>If leadership is lost, the client interrupts the callback, and the process rejoins the election once the callback has exited. An
+     * exception that the callback throws after the loss is logged, not rethrown. A temporary failure of a call to the cell, such as an
+     * {@link UnavailableException}, is also only logged, even if it is the cause of another exception. In that case, the process hands over
+     * leadership, and rejoins the election after a short pause.
      *
-     * <p>The candidacy ends when:
+     * <p>The process leaves the election when:
      *
      * <ul>
-     *   <li>the work returns while the program is still the leader;
-     *   <li>the work throws any other exception while the program leads, unless you pass {@link LockOption#retryOnError};
+     *   <li>the callback returns while the process is still the leader;
+     *   <li>the callback throws any other exception while the process is the leader, unless you pass {@link LockOption#retryOnError};
      *   <li>the calling thread is interrupted; or
      *   <li>the client is {@linkplain #close closed}, in which case this call returns normally.
      * </ul>
      *
-     * <p>In the last two cases, the client {@linkplain LeaderWork#lead requests a stop}, and the next candidate takes over as soon as the
-     * work has ended. If the work hangs, the next candidate has to wait for the {@link LockOption#stopTimeout} and the rest of the lease.
-     * To hand over and remain a candidate, call {@link Hold#stepDown}.
+     * <p>In the last two cases, the client {@linkplain LeaderWork#lead asks the callback to stop}, and the next candidate takes over as
+     * soon as the callback has exited. If the callback hangs, the next candidate has to wait for the {@link LockOption#stopTimeout} and the
+     * remainder of the lease. To give up leadership but remain a candidate, call {@link Hold#stepDown}.
      *
-     * <p>A candidate keeps trying while the cell is unreachable, even if this client has never reached it.
+     * <p>A candidate keeps retrying while the cell is unreachable, even if this client has never reached the cell.
      *
      * @param name the name of the election's lock
-     * @throws E if the work throws it while this program is still the leader
+     * @throws E if the callback throws that exception while this process is still the leader
      */
     <E extends Exception> void elect(String name, LeaderWork<E> work, LockOption... options)
             throws E, InterruptedException;
@@ -122,53 +131,60 @@ public interface LockService extends AutoCloseable {
         elect(name, work, new LockOption[0]);
     }
 
-    /** The same for a trailing lambda of Kotlin. */
+    /** Same as {@link #elect(String, LeaderWork)}, in a form that accepts a Kotlin trailing lambda. */
     default void elect(String name, AnyLeaderWork work) throws Exception {
         elect(name, work::lead, new LockOption[0]);
     }
 
-    /** The same for a trailing lambda, with options. */
+    /** Same as {@link #elect(String, LeaderWork, LockOption...)}, in a form that accepts options followed by a Kotlin trailing lambda. */
     default void electWith(String name, List<LockOption> options, AnyLeaderWork work) throws Exception {
         elect(name, work::lead, options.toArray(LockOption[]::new));
     }
 
     /**
-     * Joins a group of programs that split {@code count} shards evenly, and runs {@code work} for each shard of this program. Each shard is
-     * an election with {@link LockOption#retryOnError}, named {@code DIRECTORY/shards/NUMBER}.
+     * Joins a group of processes that divide {@code count} shards evenly among themselves, and runs the callback {@code work} for each
+     * shard that is assigned to this process. Each shard is an election named {@code DIRECTORY/shards/NUMBER} that uses
+     * {@link LockOption#retryOnError}.
      *
-     * <p>This call returns when the program is a member, or else after the timeout. The client then keeps trying.
+     * <p>This call returns when the process has joined the group, or when the client timeout expires. After a timeout, the client keeps
+     * trying to join in the background.
      *
-     * @param count 1 to 1,024
-     * @throws CellException {@code shards-differ} if the group has another count, or another refusal of the cell
+     * @param count the number of shards, from 1 to 1,024
+     * @throws CellException with the code {@code shards-differ} if the group uses a different number of shards, or with another code if the
+     *     cell rejects the request for another reason
      */
     default Shards ownShards(String directory, int count, Shards.Work work, LockOption... options)
             throws InterruptedException {
         throw Providers.missing(this);
     }
 
-    /** The same without options, for a trailing lambda of Kotlin. */
+    /** Joins a shard group without options. This overload accepts a Kotlin trailing lambda. */
     default Shards ownShards(String directory, int count, Shards.Work work) throws InterruptedException {
         return ownShards(directory, count, work, new LockOption[0]);
     }
 
     /**
-     * Returns the leader of an election, or the first holder of a lock; empty if there is none. See also {@link #watchLeader}.
+     * Returns the leader of an election, or the holder of any other lock, without acquiring the lock. For a shared lock, returns the first
+     * holder. The result is empty if nobody holds the lock. See also {@link #watchLeader}.
      */
     Optional<Leader> leader(String name) throws InterruptedException;
 
-    /** Calls {@code listener} with what {@link #leader} returns, now and after each change. The guarantees of {@link #watch} apply. */
+    /**
+     * Calls {@code listener} with the result of {@link #leader}, initially and after each change. The delivery guarantees of {@link #watch}
+     * apply.
+     */
     default Subscription watchLeader(String name, Listener<Optional<Leader>> listener) throws InterruptedException {
         throw Providers.missing(this);
     }
 
-    /** Returns the file's current content; empty if the file does not exist. */
+    /** Returns the file's current content, or an empty result if the file does not exist. */
     Optional<CellFile> read(String name) throws InterruptedException;
 
     /**
-     * Replaces the content of a file. Creates the file and the directories above it if they are missing.
+     * Replaces the content of a file. Creates the file and its parent directories if they do not exist.
      *
-     * @return the new version
-     * @throws VersionMismatchException if a condition of the options does not hold
+     * @return the file's new version
+     * @throws VersionMismatchException if a condition in the options is not met
      */
     String write(String name, byte[] content, WriteOption... options) throws InterruptedException;
 
@@ -178,36 +194,40 @@ public interface LockService extends AutoCloseable {
     }
 
     /**
-     * Returns the sorted names of a directory's children, relative to the directory. The list is empty if the directory does not exist.
-     * More than 1,000 children are read in several pages, so the result may miss a change made during the call.
+     * Returns the sorted names of a directory's children, relative to the directory. The list is empty if the directory does not exist. A
+     * directory with more than 1,000 children is read in several pages, so the result may miss a change that is made during the call.
      */
     List<String> list(String directory) throws InterruptedException;
 
     /**
-     * Deletes a file or an empty directory. The lock of that name stays, with its holders and waiters. A cell before version 11
-     * ends it.
+     * Deletes a file or an empty directory. This does not release the lock with the same name, which keeps its holders and waiters. In a
+     * cell that runs a version before 11, the deletion does release the lock.
      *
      * @return false if the file or directory did not exist
-     * @throws VersionMismatchException if a condition of the options does not hold
+     * @throws VersionMismatchException if a condition in the options is not met
      */
     boolean delete(String name, WriteOption... options) throws InterruptedException;
 
-    /** Begins a change of several files at once. Nothing is sent before {@link CellTransaction#commit}. */
+    /** Starts a transaction that changes several files atomically. Nothing is sent until you call {@link CellTransaction#commit}. */
     CellTransaction transaction();
 
     /**
-     * Calls {@code listener} with the file's current content, and again after each change. The value is empty while the file is missing.
+     * Calls {@code listener} with the file's current content, and again after each change. The value is empty while the file does not
+     * exist.
      *
-     * <p>This method returns when the first call of the listener has ended, but see {@link Builder#startInBackground}. Calls come one at a time and in order. They may skip versions,
-     * but always reach the newest. The watch survives outages. If the listener throws, the exception is logged and the watch continues.
+     * <p>This method returns after the first call to the listener has completed, except as described for {@link Builder#startInBackground}.
+     * Calls to the listener are made one at a time and in order. They may skip intermediate versions, but the listener always receives the
+     * latest version. The watch survives outages. If the listener throws an exception, the client logs the exception and the watch
+     * continues.
      *
-     * @throws CellException {@code not-a-file} if the name is that of a directory
+     * @throws CellException with the code {@code not-a-file} if the name refers to a directory
      */
     Subscription watch(String name, Listener<Optional<CellFile>> listener) throws InterruptedException;
 
     /**
-     * Same as {@link #watch}, for all files below a directory, by their names relative to it. The map is empty while the directory is
-     * missing. The changes of a transaction appear together. The client keeps all these files in memory.
+     * Same as {@link #watch}, but for all files under a directory, keyed by their names relative to that directory. The map is empty while
+     * the directory does not exist. Changes that one transaction makes are delivered together. The client keeps all of these files in
+     * memory.
      */
     default Subscription watchDirectory(String directory, Listener<SortedMap<String, CellFile>> listener)
             throws InterruptedException {
@@ -215,15 +235,15 @@ public interface LockService extends AutoCloseable {
     }
 
     /**
-     * Registers an instance of a service, and waits until other programs can find it. The instance stays registered until you close the
-     * returned {@link Registration}. If the cell drops the instance, during an outage for example, the client registers it again.
+     * Registers an instance of a service, and waits until other applications can discover it. The instance stays registered until you close
+     * the returned {@link Registration}. If the cell removes the instance, for example during an outage, the client registers it again.
      *
-     * <p>A new registration immediately replaces an existing one with the same instance id and principal, even if they come from different
-     * programs. To update an instance:
+     * <p>A new registration immediately replaces an existing registration that has the same instance id and principal (authenticated
+     * identity), even if the two come from different processes. To update an instance:
      *
      * <ol>
      *   <li>Call this method with the new endpoint.
-     *   <li>Close the old registration. If you leave it open, the old endpoint comes back when the new registration ends.
+     *   <li>Close the old registration. If you leave it open, the old endpoint is registered again when the new registration is closed.
      * </ol>
      *
      * <p>If this call fails, the client removes anything that the call stored in the cell. An open registration that the failed call
@@ -231,38 +251,44 @@ public interface LockService extends AutoCloseable {
      */
     Registration register(String service, Endpoint endpoint) throws InterruptedException;
 
-    /** The same for an instance that starts as down, or has a check. This call does not wait until the instance is up. */
+    /**
+     * Same as {@link #register(String, Endpoint)}, but for an instance that is initially down, or that has a health check. This call does
+     * not wait until the instance is up.
+     */
     default Registration register(String service, Endpoint endpoint, InstanceOption... options)
             throws InterruptedException {
         throw Providers.missing(this);
     }
 
-    /** Asks the cell for the instances of a service that are up and have all these tags. */
+    /** Queries the cell for the instances of a service that are up and have all of the given tags. */
     List<Endpoint> resolve(String service, String... tags) throws InterruptedException;
 
     /**
-     * Calls {@code listener} with what {@link #resolve} returns, now and after each change. The delivery guarantees of {@link #watch}
-     * apply. The listener is not called during an outage, so the program keeps its last list.
+     * Calls {@code listener} with the result of {@link #resolve}, initially and after each change. The delivery guarantees of
+     * {@link #watch} apply. The listener is not called during an outage, so the application keeps its last list of instances.
      */
     Subscription follow(String service, Listener<List<Endpoint>> listener, String... tags) throws InterruptedException;
 
-    /** The same without tags, for a trailing lambda of Kotlin. */
+    /** Watches a service without filtering by tags. This overload accepts a Kotlin trailing lambda. */
     default Subscription follow(String service, Listener<List<Endpoint>> listener) throws InterruptedException {
         return follow(service, listener, new String[0]);
     }
 
     /**
-     * Sends any other request of the HTTP API, with the same retries. The request has no session.
+     * Sends any other request of the HTTP API, with the same retry behaviour as other calls. The request does not belong to a session.
      *
      * @param method {@code GET}, {@code PUT}, {@code POST} or {@code DELETE}
-     * @param path with its query, percent-encoded, such as {@code /v1/whoami}
-     * @param json the body; empty for none
-     * @param options only {@link WriteOption#fencedBy(Hold)} and {@link WriteOption#repeating}
-     * @return the body of the reply
+     * @param path the percent-encoded path, including any query string, such as {@code /v1/whoami}
+     * @param json the request body, or an empty string to send no body
+     * @param options only {@link WriteOption#fencedBy(Hold)} and {@link WriteOption#repeating} are allowed
+     * @return the response body
      */
     String request(String method, String path, String json, WriteOption... options) throws InterruptedException;
 
-    /** Tells {@code observer} of later calls and of the connection, until you close the result. Does not block. */
+    /**
+     * Notifies {@code observer} of subsequent calls and of changes in the connection state, until you close the returned subscription. This
+     * method does not block.
+     */
     default Subscription observe(CellObserver observer) {
         throw Providers.missing(this);
     }
@@ -271,39 +297,42 @@ public interface LockService extends AutoCloseable {
     AsyncLockService async();
 
     /**
-     * Returns a valid name in {@code directory} for any key, such as a URL. Slashes, control characters and {@code %} become {@code %} and
-     * two hex digits, so different keys have different names.
+     * Converts an arbitrary key, such as a URL, to a valid name in {@code directory}. Slashes, control characters and {@code %} are encoded
+     * as {@code %} followed by two hex digits, so different keys always produce different names.
      *
-     * @throws IllegalArgumentException if the key is empty, or has more than 255 bytes in that form. Use its hash then
+     * @throws IllegalArgumentException if the key is empty, or is longer than 255 bytes after encoding. For a longer key, use its hash
      */
     default String nameOf(String directory, String key) {
         throw Providers.missing(this);
     }
 
     /**
-     * Shuts the client down. The shutdown asks holders and leaders to stop, and ends waits, registrations and watches. Reads and writes
-     * still work until the holders have stopped, so that they can save their state. A block that does not look at its hold runs to its end
-     * as usual. Then the client releases the locks, and all calls fail with the code {@code closed}.
+     * Shuts the client down gracefully. The client asks lock holders and leader callbacks to stop, and cancels pending lock requests,
+     * registrations and watches. Reads and writes keep working until the holders have stopped, so that the holders can save their state. A
+     * critical section that does not check its hold runs to completion. The client then releases the locks, and from then on all calls fail
+     * with the code {@code closed}.
      *
-     * <p>The client keeps renewing the lease while it waits for the program to close each {@link Hold}. The wait depends on who took the
-     * lock:
+     * <p>The client keeps renewing the lease while it waits for the application to close each {@link Hold}. How long it waits depends on
+     * who acquired the lock:
      *
      * <ul>
-     *   <li>the thread that calls this method: no wait;
-     *   <li>a thread that has since ended, or a caller of {@link #async()}: up to one second;
-     *   <li>any other thread: up to the client's {@linkplain Builder#timeout timeout}, or a leader's {@link LockOption#stopTimeout}.
+     *   <li>the thread that calls this method: the client does not wait;
+     *   <li>a thread that has since terminated, or a caller of {@link #async()}: up to one second;
+     *   <li>any other thread: up to the client's {@linkplain Builder#timeout timeout}, or up to a leader's {@link LockOption#stopTimeout}.
      * </ul>
      *
-     * <p>If a hold is not closed in time, a warning names it, and its lock stays until the lease expires.
+     * <p>If a hold is not closed in time, the client logs a warning with the lock's name, and the lock remains held until the lease
+     * expires.
      *
-     * <p>If called on an event loop, from a listener or from a leader's work, this method starts the shutdown and returns at once.
+     * <p>If you call this method on an event loop, from a listener or from a leader callback, it starts the shutdown and returns
+     * immediately.
      */
     @Override
     void close();
 
     /**
-     * The settings of a client. Some settings take their default from an environment variable. A system property such as
-     * {@code lockservice.urls} overrides the variable. Not thread-safe.
+     * Configures a client. Some settings take their default value from an environment variable. A system property such as
+     * {@code lockservice.urls} overrides the corresponding variable. This class is not thread-safe.
      */
     final class Builder {
         private final Map<Setting, String> settings = new EnumMap<>(Setting.class);
@@ -311,8 +340,8 @@ public interface LockService extends AutoCloseable {
         private Builder() {}
 
         /**
-         * The addresses of replicas, such as {@code http://host:7301}. Each string may be a comma-separated list. If no address is given,
-         * the client uses {@code LOCKSERVICE_CELL}, or else ports 7301 to 7303 on this machine.
+         * Sets the URLs of the replicas, such as {@code http://host:7301}. Each string may be a comma-separated list. If you set no URL,
+         * the client uses {@code LOCKSERVICE_CELL}, or ports 7301 to 7303 on this machine if that variable is not set.
          */
         public Builder urls(String... urls) {
             if (urls.length == 0) {
@@ -323,38 +352,38 @@ public interface LockService extends AutoCloseable {
         }
 
         /**
-         * Sets the id of the only cell that the client may use. The default is {@code LOCKSERVICE_CELL_ID}, or else the id of the first
-         * cell that serves the client.
+         * Restricts the client to the cell with this id. The default is {@code LOCKSERVICE_CELL_ID}. If that variable is not set, the
+         * client uses the id of the first cell that serves one of its requests.
          */
         public Builder cellId(String id) {
             return set(Setting.CELL_ID, id);
         }
 
         /**
-         * Sets the PEM file with the certificate of the cell's CA. The default is {@code LOCKSERVICE_AUTHORITY}, or else the CAs that Java
-         * trusts.
+         * Sets the PEM file that contains the certificate of the cell's CA. The default is {@code LOCKSERVICE_AUTHORITY}. If that variable
+         * is not set, the client trusts the CAs that the JVM trusts.
          */
         public Builder authority(Path file) {
             return set(Setting.AUTHORITY, file);
         }
 
         /**
-         * Sets the PEM files with the program's certificate and key. The defaults are {@code LOCKSERVICE_CERTIFICATE} and
-         * {@code LOCKSERVICE_KEY}. Renewed files need no restart.
+         * Sets the PEM files that contain the client's certificate and private key. The defaults are {@code LOCKSERVICE_CERTIFICATE} and
+         * {@code LOCKSERVICE_KEY}. The client picks up renewed files without a restart.
          */
         public Builder certificate(Path file, Path key) {
             return set(Setting.CERTIFICATE, file).set(Setting.KEY, key);
         }
 
-        /** Sets the bearer token that authenticates the program. The default is {@code LOCKSERVICE_BEARER_TOKEN}. */
+        /** Sets the bearer token with which the client authenticates. The default is {@code LOCKSERVICE_BEARER_TOKEN}. */
         public Builder bearerToken(String token) {
             settings.remove(Setting.BEARER_TOKEN_FILE);
             return set(Setting.BEARER_TOKEN, token);
         }
 
         /**
-         * Sets the file that contains the bearer token. The default is {@code LOCKSERVICE_BEARER_TOKEN_FILE}. A renewed file needs no
-         * restart.
+         * Sets the file that contains the bearer token. The default is {@code LOCKSERVICE_BEARER_TOKEN_FILE}. The client picks up a renewed
+         * token without a restart.
          */
         public Builder bearerTokenFile(Path file) {
             settings.remove(Setting.BEARER_TOKEN);
@@ -362,51 +391,56 @@ public interface LockService extends AutoCloseable {
         }
 
         /**
-         * Sets the directory of all names that do not begin with a slash, such as {@code /ls/local/app}. The default is the system
-         * property {@code lockservice.base-directory}. It does not apply to services, or to the path of a {@code request}.
+         * Sets the directory against which names that do not begin with a slash are resolved, such as {@code /ls/local/app}. The default is
+         * the system property {@code lockservice.base-directory}. This setting does not apply to service names, or to the path that you
+         * pass to {@code request}.
          */
         public Builder baseDirectory(String directory) {
             return set(Setting.BASE_DIRECTORY, directory);
         }
 
-        /** The name that others see beside this program's locks; default {@code java}. */
+        /** Sets the client name that other clients and operators see next to this client's locks. The default is {@code java}. */
         public Builder name(String name) {
             return set(Setting.NAME, name);
         }
 
         /**
-         * How long the cell keeps the locks and registrations of a program that has stopped renewing them: 1 s to a day, default 12 s. A
-         * holder loses its lock if it cannot reach the cell for about half the lease.
+         * Sets the lease, which is the time to live (TTL) of this client's locks and registrations. The client renews the lease
+         * automatically, and the cell keeps the locks and registrations for this long after the renewals stop. The lease can be between 1 s
+         * and one day, and the default is 12 s. A holder loses its lock if it cannot reach the cell for about half of the lease.
          */
         public Builder lease(Duration lease) {
             return set(Setting.LEASE, lease);
         }
 
-        /** How long a call tries to reach the cell; default 10 s. */
+        /** Sets how long a call keeps trying to reach the cell. The default is 10 s. */
         public Builder timeout(Duration timeout) {
             return set(Setting.TIMEOUT, timeout);
         }
 
         /**
-         * Sets the allowance for clock drift, which should equal the cell's {@code clock.driftPercent}; default 16. The client treats a
-         * lease as shorter by this percentage.
+         * Sets the allowance for clock drift, which should equal the cell's {@code clock.driftPercent}. The client treats a lease as
+         * shorter by this percentage. The default is 16.
          */
         public Builder driftPercent(int percent) {
             return set(Setting.DRIFT_PERCENT, percent);
         }
 
         /**
-         * Whether the client learns all replicas from the cell, and calls its leader directly; default true. Set false if the program
-         * reaches the cell only through a proxy or a tunnel, or should stay at the first of its addresses that serves.
+         * Sets whether the client discovers all replicas from the cell, and sends its requests directly to the cell's leader. The default
+         * is true. Set this to false if the application can reach the cell only through a proxy or a tunnel, or if the client should stay
+         * with the first of its URLs that serves requests.
          */
         public Builder discoverReplicas(boolean discovers) {
             return set(Setting.DISCOVER_REPLICAS, discovers);
         }
 
         /**
-         * Whether the program can start during an outage; default false. If true, {@code register}, {@code follow} and the watches do not fail
-         * after a temporary error. They return, and the client keeps trying in the background. So a listener may get its first call later:
-         * {@link Subscription#started} and {@link Registration#started} tell when. A refusal fails the call, or is logged if it comes later.
+         * Sets whether the application can start while the cell is unreachable. The default is false. If true, {@code register},
+         * {@code follow} and the watch methods do not fail after a temporary error. They return, and the client keeps retrying in the
+         * background. A listener may therefore receive its first call later. Use {@link Subscription#started} and
+         * {@link Registration#started} to wait for a successful start. If the cell rejects the request, the call still fails. If the
+         * rejection arrives after the call has returned, the client logs it.
          */
         public Builder startInBackground(boolean inBackground) {
             return set(Setting.START_IN_BACKGROUND, inBackground);
@@ -415,7 +449,7 @@ public interface LockService extends AutoCloseable {
         /**
          * Creates the client. Nothing is sent until you first use the client, so this method succeeds even while the cell is down.
          *
-         * @throws IllegalArgumentException if a setting or an environment variable is invalid, or names a file that cannot be used
+         * @throws IllegalArgumentException if a setting or an environment variable is invalid, or refers to a file that cannot be used
          */
         public LockService connect() {
             return Providers.find().connect(Map.copyOf(settings));

@@ -5,13 +5,13 @@ import java.util.Comparator;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
-/** Finds the client on the class path. */
+/** Finds the client implementation on the class path. */
 final class Providers {
     private Providers() {}
 
     /**
-     * Returns the client on the class path. If both the shaded and the unshaded client are there, returns the shaded one: it brings its own
-     * libraries, so it works with any versions that the application uses.
+     * Returns the client implementation on the class path. If both the shaded and the unshaded client are present, returns the shaded
+     * client, which bundles its own libraries and therefore works with any library versions that the application uses.
      */
     static Provider find() {
         return Stream.of(Provider.class.getClassLoader(), Thread.currentThread().getContextClassLoader())
@@ -23,7 +23,7 @@ final class Providers {
                 .get();
     }
 
-    /** The failure of a method that is newer than a program's own implementation of an interface. */
+    /** Returns the exception for an interface method that was added after an application implemented the interface. */
     static UnsupportedOperationException missing(Object implementation) {
         return new UnsupportedOperationException(
                 implementation.getClass().getName() + " does not implement this method");

@@ -3,35 +3,46 @@ package io.lockservice;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
-/** This program's part in a group that shares shards: see {@link LockService#ownShards}. Thread-safe. */
+/**
+ * This process's membership in a group that divides shards among its members. See {@link LockService#ownShards}. This object is
+ * thread-safe.
+ */
 public interface Shards extends AutoCloseable {
-    /** What a program does with a shard. Each shard has a thread of its own. */
+    /** The callback that a process runs for each shard that it owns. Each shard has its own thread. */
     @FunctionalInterface
     interface Work {
         /**
-         * Works on a shard, which is a number from 0. If the shard must move, the client requests a stop as for {@link LeaderWork#lead}. The next
-         * owner waits until this method has ended, up to the {@link LockOption#stopTimeout}. If it
-         * returns earlier, the program keeps the shard.
+         * Processes a shard. Shards are numbered from 0. If the shard must be reassigned, the client requests a graceful stop, as described
+         * for {@link LeaderWork#lead}. The next owner waits for this method to exit, for up to the {@link LockOption#stopTimeout}. If this
+         * method returns before a stop is requested, the process keeps the shard.
          *
-         * @throws Exception if the work fails. The client logs that, and takes the shard again after a pause
+         * @throws Exception if the callback fails. The client logs the exception, and acquires the shard again after a pause
          */
         void own(int shard, Hold hold) throws Exception;
     }
 
-    /** The shard of a key: the CRC-32 of its UTF-8 bytes modulo the number of shards, which any language can compute. */
+    /**
+     * Returns the shard that a key belongs to. The shard is the CRC-32 of the key's UTF-8 bytes modulo the number of shards, so you can
+     * compute it in any language.
+     */
     int shardOf(String key);
 
-    /** Returns the shards that this program owns now. The client closes their holds. */
+    /** Returns the shards that this process currently owns. The client is responsible for closing their holds. */
     SortedMap<Integer, Hold> owned();
 
     /**
-     * Changes this program's share: 0 to 65,535, and 1 at first. With 0 it gives up all shards.
+     * Sets this process's weight, which determines its share of the shards. The weight can be 0 to 65,535, and is initially 1. With a
+     * weight of 0, the process gives up all of its shards.
      *
-     * @return completes when the work has ended on the shards that move away, so the work itself must not wait for it
+     * @return a future that completes when the callbacks of all reassigned shards have exited. A shard callback must therefore not wait for
+     *     this future
      */
     CompletableFuture<Void> setWeight(int weight);
 
-    /** Leaves the group, and waits for the work to end, up to its stop time. Called by the work or by a listener, it does not wait. */
+    /**
+     * Leaves the group, and waits for the shard callbacks to exit, for up to their stop timeout. If you call this method from a shard
+     * callback or a listener, it does not wait.
+     */
     @Override
     void close();
 }

@@ -2,14 +2,14 @@ package io.lockservice;
 
 import java.util.concurrent.CompletableFuture;
 
-/** A listener's subscription to the changes of a file or a service. Thread-safe. */
+/** A listener's subscription to the changes of a file or a service. A subscription is thread-safe. */
 public interface Subscription extends AutoCloseable {
     /**
-     * Completes when the first call of the listener has ended. Only a client that {@linkplain LockService.Builder#startInBackground starts in
-     * the background} returns a subscription before that.
+     * Returns a future that completes when the first call to the listener has finished. Only a client that
+     * {@linkplain LockService.Builder#startInBackground starts in the background} returns a subscription before that point.
      *
-     * @return fails if a close comes first, or if the cell has refused the last attempt. The client tries on after a refusal, so you may
-     *     ask again
+     * @return a future that fails if the subscription or the client is closed first, or if the cell rejected the most recent attempt. The
+     *     client keeps retrying after a rejection, so you can call this method again
      */
     default CompletableFuture<Void> started() {
         return CompletableFuture.completedFuture(null);

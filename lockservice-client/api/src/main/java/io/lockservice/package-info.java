@@ -1,4 +1,6 @@
-/** Locks, elections, files and services for any Java program. Begin with {@link io.lockservice.LockService}. */
+/**
+ * Distributed locks, leader election, files and service discovery for any Java application. Start with {@link io.lockservice.LockService}.
+ */
 @NullMarked
 package io.lockservice;
 

@@ -8,14 +8,14 @@ import io.lockservice.WriteOption;
 import java.time.Duration;
 import java.util.Map;
 
-/** The values of {@link LockOption}, {@link InstanceOption} and {@link WriteOption}, for the client to read. */
+/** The implementations of {@link LockOption}, {@link InstanceOption} and {@link WriteOption}, whose values the client reads. */
 public final class Options {
     private Options() {}
 
     /** Requests a shared lock instead of an exclusive one. */
     public record Shared() implements LockOption {}
 
-    /** Attaches a note to a held lock, for other programs to see. */
+    /** Attaches a note to a held lock, which other clients can read. */
     public record Note(String text) implements LockOption {}
 
     public record LockDelay(Duration delay) implements LockOption {}
@@ -39,7 +39,10 @@ public final class Options {
     /** Allows a write only while the lock that {@code sequencer} identifies is held. */
     public record FencedBy(String sequencer) implements WriteOption {}
 
-    /** Allows a write only while {@code hold} lasts. The client asks for the sequencer at each write, because that can change. */
+    /**
+     * Allows a write only while the lock of {@code hold} is held. The client fetches the sequencer for each write, because the sequencer
+     * can change.
+     */
     public record FencedByHold(Hold hold) implements WriteOption {}
 
     public record Ephemeral() implements WriteOption {}

@@ -16,20 +16,20 @@ public enum Setting {
     BEARER_TOKEN("lockservice.bearer-token", "LOCKSERVICE_BEARER_TOKEN"),
     /** A file with the token. The client reads it again when it changes. */
     BEARER_TOKEN_FILE("lockservice.bearer-token-file", "LOCKSERVICE_BEARER_TOKEN_FILE"),
-    /** Whether the client learns the other replicas from the cell, and calls the leader directly. */
+    /** Whether the client discovers the other replicas from the cell, and sends its requests directly to the leader. */
     DISCOVER_REPLICAS("lockservice.client.follow-leader", ""),
-    /** Whether registrations and watches go on in the background after a temporary error at their start. */
+    /** Whether registrations and watches keep retrying in the background if they encounter a temporary error when they start. */
     START_IN_BACKGROUND("lockservice.start-in-background", ""),
-    /** The client name that others see beside this program's locks. */
+    /** The client name that other clients and operators see next to this client's locks. */
     NAME("", ""),
-    /** How long the cell keeps the locks and registrations of a program that has stopped renewing them. */
+    /** The lease (TTL): how long the cell keeps a client's locks and registrations after the client has stopped renewing them. */
     LEASE("", ""),
     /** How long a call tries to reach the cell. */
     TIMEOUT("", ""),
     /** The percentage by which the client shortens a lease to allow for clock drift. */
     DRIFT_PERCENT("", ""),
 
-    /** The directory of the names that do not begin with a slash. */
+    /** The directory against which names that do not begin with a slash are resolved. */
     BASE_DIRECTORY("lockservice.base-directory", "");
 
     private final String property;
@@ -40,12 +40,12 @@ public enum Setting {
         this.variable = variable;
     }
 
-    /** The system property, which the Spring Boot starter reads too; empty if there is none. */
+    /** Returns the name of the system property, which the Spring Boot starter also reads, or an empty string if there is none. */
     public String property() {
         return property;
     }
 
-    /** The environment variable; empty if there is none. */
+    /** Returns the name of the environment variable, or an empty string if there is none. */
     public String variable() {
         return variable;
     }

@@ -1,4 +1,4 @@
-/** Connects the interface {@link io.lockservice.LockService} to the client that implements it. Not for programs. */
+/** Connects the {@link io.lockservice.LockService} interface to the client that implements it. Applications should not use this package. */
 @NullMarked
 package io.lockservice.spi;
 
