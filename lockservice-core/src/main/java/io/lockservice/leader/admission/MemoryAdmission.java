@@ -51,8 +51,8 @@ public final class MemoryAdmission implements Duty {
 
     static final Problem NO_SPACE = new Problem(
             ProblemCode.STORAGE_FULL,
-            "the disks of too many replicas are nearly full, or the heap of one is, so requests that add data are refused;"
-                    + " delete data or add space, then try again");
+            "the heap of a replica or the disks of too many replicas are nearly full, so requests that add data are rejected;"
+                    + " delete data, raise -Xmx or add disk space, then try again");
 
     private static final Problem RESERVE_USED = new Problem(
             ProblemCode.STORAGE_FULL,
