@@ -16,7 +16,8 @@
   <description>The command line tool lockctl.</description>
 
   <properties>
-    <module.name>io.lockservice.client.cli</module.name>
+    <!-- lockctl.jar contains the library, and was released with its name. -->
+    <module.name>io.lockservice.client</module.name>
     <runnable.main>io.lockservice.client.cli.Main</runnable.main>
     <!-- It is a program in the packages, and no library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
