@@ -111,6 +111,12 @@
       <artifactId>spring-webflux</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The transactions of docs/using/spring-boot.md. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The passwords of docs/using/spring-config.md. -->
     <dependency>
       <groupId>com.github.ulisesbocchio</groupId>
