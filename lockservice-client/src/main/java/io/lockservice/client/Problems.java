@@ -26,7 +26,7 @@ public final class Problems {
         Refusal said = Records.read(response.json(), Refusal.class);
         String code = said.code().isEmpty() ? "http-" + response.status() : said.code();
         String detail = said.detail().isEmpty()
-                ? "the answer had status " + response.status() + " and no detail"
+                ? "the response had status " + response.status() + " and no detail"
                 : said.detail();
         return exception(code, detail, said).withResponse(response);
     }

@@ -351,7 +351,7 @@ public final class Session {
     private Future<Void> closeGracefully() {
         if (endReason == null) {
             SessionExpiredException cause =
-                    new SessionExpiredException(SessionExpiredException.CLOSED, "this program closed session " + id);
+                    new SessionExpiredException(SessionExpiredException.CLOSED, "this client closed session " + id);
             Promise<Void> done = Promise.promise();
             closeResult = done.future();
             closeResultWithinLease = withinLease(closeResult);
@@ -403,7 +403,7 @@ public final class Session {
         LOG.log(
                 System.Logger.Level.WARNING,
                 "work under a lock of session " + clientName
-                        + " has not ended, so the lock is not released; it is free when the lease has run out");
+                        + " has not finished, so the lock is not released; it is free when the lease has expired");
         return Future.succeededFuture();
     }
 
@@ -519,7 +519,7 @@ public final class Session {
         if (now == State.EXPIRED) {
             end(new SessionExpiredException(
                     SessionExpiredException.EXPIRED,
-                    "no keep-alive of session " + id + " was answered before its lease and the grace period ended"
+                    "no keep-alive of session " + id + " was answered before its lease and the grace period expired"
                             + describeRenewalFailure()));
         } else if (reportedState == State.JEOPARDY && now == State.SAFE) {
             reportedState = State.SAFE;
@@ -590,7 +590,8 @@ public final class Session {
 
     private SessionExpiredException endException() {
         return endReason == null
-                ? new SessionExpiredException(SessionExpiredException.EXPIRED, "session " + id + " has ended")
+                ? new SessionExpiredException(
+                        SessionExpiredException.EXPIRED, "session " + id + " has expired or was closed")
                 : endReason;
     }
 }

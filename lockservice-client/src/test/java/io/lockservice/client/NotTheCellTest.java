@@ -52,7 +52,8 @@ class NotTheCellTest {
         NoLeaderException nobody = ClientFixture.failure(NoLeaderException.class, read);
         assertEquals("unreachable", nobody.code());
         assertTrue(
-                nobody.detail().contains("answered with status " + status + ", but not as a replica"), nobody.detail());
+                nobody.detail().contains("responded with status " + status + ", but not as a replica"),
+                nobody.detail());
     }
 
     /** Older replicas name themselves only in answers about the cell. */

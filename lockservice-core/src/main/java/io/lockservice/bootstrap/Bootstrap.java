@@ -254,7 +254,7 @@ public final class Bootstrap {
                             + " lockctl members add " + self + " --host HOST --bus PORT --http PORT";
         }
         if (!isBlank()) {
-            return "this replica does not know the members of its cell yet; any member can tell it";
+            return "this replica does not know the members of its cell yet; it learns them from any member";
         }
         if (!listed.isVoter(self) || awaited().isEmpty()) {
             return "this replica is in no cell yet; it joins an existing cell, or replica "

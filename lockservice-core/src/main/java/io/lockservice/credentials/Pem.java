@@ -148,7 +148,7 @@ public final class Pem {
     public PrivateKey keyOf(X509Certificate certificate, String certificateFile) {
         if (text.contains("ENCRYPTED")) {
             throw new IllegalArgumentException(
-                    "is encrypted; give one without a passphrase, which only this program may read");
+                    "is encrypted; give one without a passphrase, which only this process may read");
         }
         Block block = blocks().stream()
                 .filter(each -> each.label().endsWith("PRIVATE KEY"))

@@ -653,13 +653,13 @@ public final class Gateway {
         if (call.everSent && call.call.request() instanceof Request.Write) {
             advice = "; the write may have been done, retry it with the same Idempotency-Key to find out";
         } else if (call.everSent && call.call.request() instanceof Request.Administer) {
-            advice = "; the cell may have been changed, look at /v1/cell before you try again";
+            advice = "; the cell may have been changed, check /v1/cell before you try again";
         }
         if (!host.hasLeader()) {
-            return new Problem(ProblemCode.NO_LEADER, "no leader answered in time" + advice);
+            return new Problem(ProblemCode.NO_LEADER, "no leader responded in time" + advice);
         }
         String why = call.delayReason == null
-                ? "the cell has a leader, but the answer did not come in time"
+                ? "the cell has a leader, but the response did not come in time"
                 : "the leader waited for " + call.delayReason;
         return new Problem(ProblemCode.TIMED_OUT, why + advice);
     }

@@ -168,7 +168,7 @@ public final class Leadership {
                 // not enough: this replica could then win the next election too.
                 resign(leader.successor(), "it could not fetch the log that it lacks", nowNanos);
             } else if (leader.isCutOff(nowNanos)) {
-                known.forget("no majority has answered for "
+                known.forget("no majority has responded for "
                         + leader.silenceOfMajority().describe(nowNanos));
                 giveUp(nowNanos);
             } else if (isDiskBehind() && !leader.hasOpenSlots() && leader.successor() != 0) {
@@ -379,7 +379,7 @@ public final class Leadership {
         candidacy = null;
         election.postpone(settings.get(PAXOS_RETRANSMIT_MS), nowNanos);
         if (leader != null) {
-            known.forget("another replica has called an election; no majority had answered for "
+            known.forget("another replica has called an election; no majority had responded for "
                     + leader.silenceOfMajority().describe(nowNanos));
             noteOwnAge(nowNanos);
             leader.retire();

@@ -206,7 +206,7 @@ final class Administration {
                 : new Problem(
                         ProblemCode.REPLICA_UNAVAILABLE,
                         "observer " + id
-                                + " does not answer, or is behind with the log; try again once lockctl status shows no lag");
+                                + " does not respond, or is behind with the log; try again once lockctl status shows no lag");
     }
 
     private Problem atRisk(Configuration next, long nowNanos) {
@@ -216,7 +216,7 @@ final class Administration {
         return new Problem(
                 ProblemCode.QUORUM_AT_RISK,
                 "the cell would be left with the voters " + next.voters() + ", and of these "
-                        + (silent.isEmpty() ? "too few have the whole log" : silent + " did not answer")
+                        + (silent.isEmpty() ? "too few have the whole log" : silent + " did not respond")
                         + "; nothing was done. Bring them back first, or remove those that are gone");
     }
 

@@ -332,7 +332,7 @@ final class ClientCalls implements GatewayHost {
         }
         return new Problem(
                 ProblemCode.REPLICA_TOO_OLD,
-                "nothing was done: replica " + leader + " leads, and its version " + versions.of(leader)
+                "nothing was done: replica " + leader + " is the leader, and its version " + versions.of(leader)
                         + " is too old for this request; upgrade it");
     }
 

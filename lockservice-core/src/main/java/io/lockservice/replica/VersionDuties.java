@@ -161,7 +161,7 @@ final class VersionDuties {
     }
 
     private String refusal(int replica) {
-        return "the cell refuses replica " + replica + ": it runs version " + versions.of(replica)
+        return "the cell rejects replica " + replica + ": it runs version " + versions.of(replica)
                 + ", and needs version " + neededBy(replica) + " or newer; upgrade it";
     }
 

@@ -9,7 +9,7 @@ import java.util.Map;
 public final class FileFailure {
     /** By the simple names of the types in {@code java.nio.file}, which this module does not use. */
     private static final Map<String, String> REASONS = Map.of(
-            "AccessDeniedException", "permission denied for the user that runs this program",
+            "AccessDeniedException", "permission denied for the user that runs this process",
             "NoSuchFileException", "there is no such file or directory",
             "FileAlreadyExistsException", "a file with that name already exists",
             "NotDirectoryException", "it is not a directory",

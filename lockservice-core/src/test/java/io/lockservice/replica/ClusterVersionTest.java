@@ -190,7 +190,7 @@ final class ClusterVersionTest {
 
         ScriptedReplica back = follower();
         back.restartAs(PREVIOUS);
-        String why = "the cell refuses replica " + back.id() + ": it runs version 6, and needs version " + CURRENT;
+        String why = "the cell rejects replica " + back.id() + ": it runs version 6, and needs version " + CURRENT;
         cell.run(5_000);
         assertFalse(back.running().status().ready());
         assertTrue(shown().members().get(back.id() - 1).refusal().startsWith(why));

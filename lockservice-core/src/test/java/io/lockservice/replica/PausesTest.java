@@ -97,7 +97,7 @@ class PausesTest {
     void aLeaderThatIsCutOffSaysSo() {
         cell.partition(leader);
         cell.run(2_200);
-        assertReason(leader, "no majority has answered for 20.. ms");
+        assertReason(leader, "no majority has responded for 20.. ms");
     }
 
     @Test

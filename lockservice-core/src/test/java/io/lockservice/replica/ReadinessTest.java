@@ -58,7 +58,7 @@ final class ReadinessTest {
             cluster.run(10);
             assertEquals(List.of(follower), notReady());
         }
-        assertTrue(cluster.status(follower).notReadyReason().contains("does not hear this replica"));
+        assertTrue(cluster.status(follower).notReadyReason().contains("receives nothing from this replica"));
         cluster.heal();
         cluster.run(2_000);
         assertEquals(List.of(), notReady());

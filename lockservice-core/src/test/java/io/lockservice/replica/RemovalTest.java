@@ -80,7 +80,7 @@ class RemovalTest {
         cell.run(50);
         Reply.Failed failed = assertInstanceOf(Reply.Failed.class, leader.call(removalOf(follower())));
         assertEquals(ProblemCode.QUORUM_AT_RISK, failed.problem().code());
-        assertTrue(failed.problem().detail().contains("[" + other.id() + "] did not answer"), failed.toString());
+        assertTrue(failed.problem().detail().contains("[" + other.id() + "] did not respond"), failed.toString());
         assertEquals(new Reply.Done(), leader.call(removalOf(other)), "the one that is gone can be removed");
     }
 

@@ -142,7 +142,7 @@ class WrittenTextTest {
     @Test
     void fileErrorsSayWhatIsWrong() {
         assertEquals(
-                "/x: permission denied for the user that runs this program",
+                "/x: permission denied for the user that runs this process",
                 FileFailure.reason(new AccessDeniedException("/x")));
         assertEquals(
                 "/x: Read-only file system",

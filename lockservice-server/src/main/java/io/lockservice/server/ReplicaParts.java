@@ -193,8 +193,8 @@ record ReplicaParts(
         vertx.setTimer(
                 leases.longestMs(),
                 late -> vertx.executeBlocking(outlived)
-                        .onFailure(
-                                failed -> LOG.log(Level.DEBUG, "could not record the end of earlier leases", failed)));
+                        .onFailure(failed ->
+                                LOG.log(Level.DEBUG, "could not record the expiry of earlier leases", failed)));
     }
 
     /**

@@ -440,7 +440,11 @@ public final class ReplicaServer {
             problems.add(wrong);
         }
         for (ConfigException each : problems) {
-            LOG.log(Level.WARNING, "replica {0}: the former content stays in use: {1}", id, each.getMessage());
+            LOG.log(
+                    Level.WARNING,
+                    "replica {0}: reload failed, the previous content is still used: {1}",
+                    id,
+                    each.getMessage());
         }
         LOG.log(
                 Level.INFO,

@@ -103,7 +103,7 @@ final class MembersOnDiskTest {
             damageJournal(cell.data(2));
             cell.start(2);
             assertEquals(
-                    "this replica does not know the members of its cell yet; any member can tell it",
+                    "this replica does not know the members of its cell yet; it learns them from any member",
                     cell.replica(2).status().notReadyReason());
         }
     }

@@ -43,7 +43,7 @@ final class ReloadTest {
             Files.delete(certs.resolve("replica-1.key"));
             cell.reload(1);
             assertEquals(200, status(cell, "new"));
-            assertEquals(2, log.containing("the former content stays in use").size());
+            assertEquals(2, log.containing("the previous content is still used").size());
         }
     }
 

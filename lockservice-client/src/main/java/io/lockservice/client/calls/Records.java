@@ -54,7 +54,7 @@ public final class Records {
 
     /** The failure for a reply that lacks what the call was made for. */
     static LockServiceException lacks(String what) {
-        return new LockServiceException("bad-answer", "the cell's answer has no " + what);
+        return new LockServiceException("bad-answer", "the cell's response has no " + what);
     }
 
     static Stat stat(JsonNode json) {

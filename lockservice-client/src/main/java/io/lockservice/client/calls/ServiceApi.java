@@ -231,7 +231,7 @@ public final class ServiceApi {
         JsonNode json = response.json();
         if (!hasList.test(json) || !json.path("revision").isIntegralNumber()) {
             throw new LockServiceException(
-                    "not-a-cell", "the answer does not come from a cell: check the addresses of the replicas");
+                    "not-a-cell", "the response does not come from a cell: check the addresses of the replicas");
         }
         return Records.read(json, type);
     }

@@ -162,8 +162,9 @@ public final class DistributedBarrier {
     private LockServiceException barrierOwnedException() {
         return new LockServiceException(
                 "barrier-owned",
-                "the barrier " + name + " opens when the session that closed it ends, and that cannot be changed;"
-                        + " close it again after it has opened");
+                "the barrier " + name
+                        + " opens when the session that closed it expires or is closed, and that cannot be changed; close it again"
+                        + " after it has opened");
     }
 
     /**

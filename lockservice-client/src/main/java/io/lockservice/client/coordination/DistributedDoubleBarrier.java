@@ -180,7 +180,7 @@ public final class DistributedDoubleBarrier {
                 throw new LockServiceException(
                         "members-differ",
                         "a round of '" + name + "' has " + otherCount + " members, not " + members
-                                + "; all programs must use the same number");
+                                + "; all clients must use the same number");
             }
         }
 

@@ -131,6 +131,7 @@ public final class GroupMembership {
     private LockServiceException memberExistsException(String id) {
         return new LockServiceException(
                 "member-exists",
-                "'" + directory + "' has a member '" + id + "'; take another id, or wait until its session is over");
+                "'" + directory + "' has a member '" + id
+                        + "'; use another id, or wait until its session has expired or is closed");
     }
 }

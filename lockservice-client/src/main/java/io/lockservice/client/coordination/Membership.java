@@ -142,7 +142,7 @@ public final class Membership {
     }
 
     private LockServiceException lostException() {
-        return new LockServiceException("membership-lost", name + " was deleted, by this program or someone else");
+        return new LockServiceException("membership-lost", name + " was deleted, by this client or someone else");
     }
 
     private void markLost(LockServiceException reason) {

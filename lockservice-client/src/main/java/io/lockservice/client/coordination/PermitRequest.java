@@ -214,7 +214,7 @@ public final class PermitRequest extends PendingLock {
                         holders.succeeded()
                                 ? busy(holders.result())
                                 : new WaitResult.NoResponse(
-                                        "the cell did not answer in time whether a permit of " + name + " is free"
+                                        "the cell did not report in time whether a permit of " + name + " is free"
                                                 + session.client()
                                                         .retries()
                                                         .connection()

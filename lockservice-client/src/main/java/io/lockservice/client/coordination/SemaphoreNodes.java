@@ -68,7 +68,7 @@ record SemaphoreNodes(String name, int permits) {
             throw new LockServiceException(
                     "permits-differ",
                     "'" + name + "' has " + stored.text() + " permits, not " + permits
-                            + "; all programs must use the same number");
+                            + "; all clients must use the same number");
         }
     }
 

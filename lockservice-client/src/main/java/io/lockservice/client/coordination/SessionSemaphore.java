@@ -92,7 +92,7 @@ final class SessionSemaphore {
                         ? kept.mapEmpty()
                         : Future.failedFuture(new NoLeaderException(
                                 "unreachable",
-                                "the cell did not answer in time how many permits " + nodes.name() + " has"
+                                "the cell did not report in time how many permits " + nodes.name() + " has"
                                         + retries.connection().becauseOfIdentity(),
                                 null)));
     }

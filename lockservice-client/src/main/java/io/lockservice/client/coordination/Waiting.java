@@ -176,7 +176,7 @@ public final class Waiting<T> {
     private void retryOrFail(Throwable failure) {
         if (client.retries().isRetryable(failure)) {
             failures++;
-            client.retries().report(LOG, description + " goes on", failure, failures);
+            client.retries().report(LOG, description + " continues", failure, failures);
             loop.after(client.retries().pauseMs(failures), this::checkCondition);
         } else {
             fail(failure);
@@ -203,7 +203,10 @@ public final class Waiting<T> {
     private void undo() {
         condition.undo().onComplete((done, failure) -> {
             if (failure != null) {
-                LOG.log(System.Logger.Level.DEBUG, description + " is left to the session's end", failure);
+                LOG.log(
+                        System.Logger.Level.DEBUG,
+                        description + " is left until the session is closed or expires",
+                        failure);
             }
             cleanedUp.tryComplete();
         });

@@ -27,7 +27,7 @@ public final class RenewedFiles<T> {
                 problem -> System.getLogger(RenewedFiles.class.getName())
                         .log(
                                 System.Logger.Level.WARNING,
-                                "still using the former content, because of the new one: " + problem));
+                                "still using the previous content, because reloading failed: " + problem));
     }
 
     /** The value of the newest files that could be used. Does not block. */

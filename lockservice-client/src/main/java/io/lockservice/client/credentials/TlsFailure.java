@@ -61,7 +61,7 @@ public final class TlsFailure {
             return "it does not use TLS; write http:// instead of https://, or turn on TLS there";
         }
         return REFUSED.matcher(message).find()
-                ? "it refuses this client's certificate, or requires one (" + message + ")"
+                ? "it rejects this client's certificate, or requires one (" + message + ")"
                 : null;
     }
 }

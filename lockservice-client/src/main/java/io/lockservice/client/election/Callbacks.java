@@ -102,7 +102,7 @@ final class Callbacks {
         private void checkForExit(Promise<Void> stopped, long pauseMs) {
             Thread now = caller;
             if (now != null && UserCode.isExiting(now)) {
-                stopped.tryFail(new CancellationException("the candidate ends the process"));
+                stopped.tryFail(new CancellationException("the candidate is exiting the process"));
             } else if (!stopped.future().isComplete()) {
                 loop.after(pauseMs, () -> checkForExit(stopped, Math.min(MAX_EXIT_CHECK_MS, 2 * pauseMs)));
             }

@@ -178,7 +178,7 @@ public final class Attempts {
     public void cancel(RuntimeException why) {
         if (key != null && isInDoubt()) {
             why.initCause(new OutcomeUnknownException(
-                    "the call was ended before its answer. It may have been executed",
+                    "the call was cancelled before its response. It may have been executed",
                     key,
                     firstSentNanos,
                     lastFailure));
@@ -403,7 +403,7 @@ public final class Attempts {
         if (lastFailure == null && !open.isEmpty()) {
             Attempt last = open.get(open.size() - 1);
             long ms = TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - last.sentNanos);
-            lastFailure = new TimeoutException(last.address + " did not answer within " + ms + " ms");
+            lastFailure = new TimeoutException(last.address + " did not respond within " + ms + " ms");
         }
         failover.retries().connection().metOutage(lastFailure);
         giveUp();

@@ -127,7 +127,7 @@ final class OwnCell {
         missed(address);
         if (settings.cellId().isEmpty() && isReplacedBy(other, address)) {
             String warning =
-                    "no address answers for the cell " + id + " any more, so this client follows " + inWords(other)
+                    "no address responds for the cell " + id + " any more, so this client follows " + inWords(other)
                             + " at " + address + ". Unless the cell was restored or created again, check the addresses";
             id = other;
             others.clear();

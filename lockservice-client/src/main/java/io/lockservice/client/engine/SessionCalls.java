@@ -149,7 +149,7 @@ public final class SessionCalls {
         private void giveUp() {
             fail(new NoLeaderException(
                     "in-jeopardy",
-                    "not executed: the lease of " + session + " ran out, and the cell did not answer in time"
+                    "not executed: the lease of " + session + " expired, and the cell did not respond in time"
                             + failover.retries().connection().becauseOfIdentity() + ". Try again later",
                     null));
         }

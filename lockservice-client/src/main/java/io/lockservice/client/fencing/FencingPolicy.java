@@ -149,7 +149,7 @@ public final class FencingPolicy {
             PlainLog.of(FencingPolicy.class)
                     .log(
                             System.Logger.Level.ERROR,
-                            "requests of a new holder of " + lock + " are refused, because its token cannot be saved",
+                            "requests of a new holder of " + lock + " are rejected, because its token cannot be saved",
                             e);
             return Optional.of(new ProblemDetails(
                     ProblemCode.OVERLOADED, "nothing was done: the token could not be saved; try again", null, null));

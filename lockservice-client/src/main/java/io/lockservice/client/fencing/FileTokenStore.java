@@ -232,9 +232,9 @@ public final class FileTokenStore implements TokenStore, Closeable {
         String content = end < 0 ? "" : text.substring(0, end);
         if (!content.startsWith(HEADER + "\n")
                 || !text.substring(end).equals(CHECKSUM_PREFIX + checksum(content) + "\n")) {
-            throw new IOException(
-                    file + " is damaged, or is not a token file. Without it former holders of locks could be let in:"
-                            + " restore it, or delete it when all of them have certainly ended");
+            throw new IOException(file
+                    + " is corrupt, or is not a token file. Without it, former lock holders could be accepted: restore it, or"
+                    + " delete it when all of them have certainly exited");
         }
         content.lines().skip(1).forEach(line -> {
             int space = line.indexOf(' ');

@@ -42,7 +42,7 @@ public final class JdkSequencerFilter extends Filter {
 
     @Override
     public String description() {
-        return "refuses requests of former lock holders";
+        return "rejects requests of former lock holders";
     }
 
     @Override

@@ -138,7 +138,7 @@ public final class Closing {
                     try {
                         waitFor(end, Loop.ceilMs(lastNanos - loop.nanoTime()), true);
                     } catch (InterruptedException e) {
-                        LOG.log(System.Logger.Level.DEBUG, "the JVM may end without the cell's confirmation", e);
+                        LOG.log(System.Logger.Level.DEBUG, "the JVM may exit without the cell's confirmation", e);
                     }
                 }));
     }
@@ -189,8 +189,8 @@ public final class Closing {
         if (!isClosed && !loop.isExiting()) {
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "close() returns, but the cell has not confirmed the end of " + what
-                            + "; it ends with the lease at the latest");
+                    "close() returns, but the cell has not confirmed the release of " + what
+                            + "; it is released when the lease expires, at the latest");
         }
     }
 

@@ -122,6 +122,6 @@ public final class ConnectionState {
 
     /** Text to add to a failure that only says that an answer is missing. Empty unless the cell refuses this client. */
     public String becauseOfIdentity() {
-        return refusedIdentity == null ? "" : "; the cell refuses this client: " + refusedIdentity.getMessage();
+        return refusedIdentity == null ? "" : "; the cell rejects this client: " + refusedIdentity.getMessage();
     }
 }

@@ -340,7 +340,7 @@ public final class HeldLock implements AutoCloseable {
         }
         return new LockServiceException(
                 "lock-lost",
-                name() + " was lost while this program used it: "
+                name() + " was lost while this client used it: "
                         + (reason == null ? "its lease has run out" : reason.detail()));
     }
 

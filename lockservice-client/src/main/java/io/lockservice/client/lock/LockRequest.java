@@ -155,7 +155,7 @@ public final class LockRequest extends PendingLock {
         if (state == State.QUEUED_LOCALLY && !locks.queues().awaitsCleanup(name)) {
             end(new WaitResult.Queued(
                     name,
-                    "this program held or awaited " + name + " in the same session until the wait was over"
+                    "this client held or awaited " + name + " in the same session until the wait was over"
                             + retries.connection().becauseOfIdentity()));
         } else if (state == State.QUEUED_LOCALLY) {
             endWithoutResponse();
@@ -178,7 +178,7 @@ public final class LockRequest extends PendingLock {
     }
 
     private void endWithoutResponse() {
-        end(new WaitResult.NoResponse("the cell did not answer within " + options.waitTime() + " whether " + name
+        end(new WaitResult.NoResponse("the cell did not respond within " + options.waitTime() + " whether " + name
                 + " is free" + retries.connection().becauseOfIdentity()));
     }
 
@@ -320,7 +320,8 @@ public final class LockRequest extends PendingLock {
         }
         // Log the first failure, because a caller that waits without a limit gets no other hint of an outage.
         if (failedPollCount++ == 0) {
-            retries.report(LOG, "still waiting for the lock of " + name + ", but the cell does not answer", failure, 1);
+            retries.report(
+                    LOG, "still waiting for the lock of " + name + ", but the cell does not respond", failure, 1);
         }
         loop.after(retries.pauseMs(failedPollCount), () -> poll(currentPolls));
     }

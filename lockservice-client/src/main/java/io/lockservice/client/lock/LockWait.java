@@ -215,7 +215,7 @@ public final class LockWait {
             Throwable cause = retries.connection().outage();
             String last = cause == null ? "" : "; the last attempt: " + cause.getMessage();
             cancel(unavailable(
-                    "the cell did not answer in time" + last
+                    "the cell did not respond in time" + last
                             + retries.connection().becauseOfIdentity(),
                     cause));
         } else if (!isOver()) {

@@ -86,11 +86,12 @@ public final class ClientMetrics implements MeterBinder {
         private void registerCandidateMeters(CandidateCounts counts) {
             Gauge.builder(PREFIX + "candidates", counts.standing(), AtomicLong::get)
                     .tags(tags)
-                    .description("Elections and shards for which this program stands, with those that it leads")
+                    .description(
+                            "Elections and shards in which this client is a candidate, including those that it leads")
                     .register(registry);
             Gauge.builder(PREFIX + "candidates.leading", counts.leading(), AtomicLong::get)
                     .tags(tags)
-                    .description("Elections and shards that this program leads")
+                    .description("Elections and shards that this client leads")
                     .register(registry);
             FunctionCounter.builder(PREFIX + "candidates.refusals", counts.refusals(), AtomicLong::get)
                     .tags(tags)
@@ -112,11 +113,11 @@ public final class ClientMetrics implements MeterBinder {
                     .register(registry);
             nameRegistryGauge("registry.registrations", of, ClientRegistries::registered)
                     .tags(tags.and("state", "registered"))
-                    .description("Instances that this program wants to have registered: `registered` or `missing`")
+                    .description("Instances that this client wants to have registered: `registered` or `missing`")
                     .register(registry);
             nameRegistryGauge("registry.registrations", of, from -> Math.max(0, from.wanted() - from.registered()))
                     .tags(tags.and("state", "missing"))
-                    .description("Instances that this program wants to have registered: `registered` or `missing`")
+                    .description("Instances that this client wants to have registered: `registered` or `missing`")
                     .register(registry);
         }
 
@@ -164,7 +165,7 @@ public final class ClientMetrics implements MeterBinder {
         public void sessionEnded(boolean closedHere) {
             incrementCounter(
                     "sessions.ended",
-                    "Sessions that ended: `closed` by this program, or `expired`",
+                    "Sessions that were `closed` by this client, or have `expired`",
                     Tags.of("reason", closedHere ? "closed" : "expired"),
                     1);
         }

@@ -262,8 +262,7 @@ public final class Handle {
      *     then
      */
     public Future<Void> close() {
-        markUnusable(
-                new LockServiceException("handle-closed", "the handle of " + name + " was closed by this program"));
+        markUnusable(new LockServiceException("handle-closed", "the handle of " + name + " was closed by this client"));
         Future<Void> closeFuture = loop.call(this::closeOnLoop);
         session.client().closing().close("the handle of " + name, this::closeOnLoop);
         return closeFuture.otherwiseEmpty();

@@ -202,7 +202,7 @@ public final class Nodes {
         return seen instanceof Seen.Absent absent
                 ? new LockServiceException(
                         absent.problem().code(), absent.problem().detail())
-                : new LockServiceException("bad-answer", "the cell's answer does not fit the request");
+                : new LockServiceException("bad-answer", "the cell's response does not fit the request");
     }
 
     private <T> Pending<T> read(String name, Seen.Part part, Function<Seen, T> converter) {

@@ -442,7 +442,7 @@ public final class Registration {
         cancelRetryTimer();
         markEntryLost(new InstanceTakenException(
                 entry + " was taken over by session " + owner
-                        + " with the same client name; it is registered again when that session has ended",
+                        + " with the same client name; it is registered again when that session has expired or is closed",
                 owner));
         if (isOutOfServiceAsWanted()) {
             completeWaitingCallers(Promise::tryComplete);

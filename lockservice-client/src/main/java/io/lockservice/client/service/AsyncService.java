@@ -74,7 +74,7 @@ record AsyncService(Calls calls, Locks locks, Files files, Services services) im
         // Programs often drop this future.
         CompletableFuture<Void> unused = ended.whenComplete((done, failure) -> {
             if (failure != null && !ended.isCancelled()) {
-                LOG.log(System.Logger.Level.ERROR, "this program is no longer a candidate for " + name, failure);
+                LOG.log(System.Logger.Level.ERROR, "this client is no longer a candidate for " + name, failure);
             }
         });
         return ended;

@@ -107,10 +107,10 @@ final class Candidacy implements Resource, Campaign.Work {
         } else if (wasTold && thrown != null) {
             LOG.log(Level.WARNING, "the former leader of " + name + " has failed", thrown);
         } else if (!wasTold && thrown == null && kind.endsAt() != Campaign.EndsAt.ANY_ERROR) {
-            String advice = "To go on leading, end the work with hold.waitLost()";
+            String advice = "To remain the leader, call hold.waitLost() at the end of the callback";
             LOG.log(
                     Level.WARNING,
-                    "the work for " + name + " has returned, so this program is no longer a candidate. " + advice);
+                    "the work for " + name + " has returned, so this client is no longer a candidate. " + advice);
         }
     }
 }

@@ -248,7 +248,7 @@ final class ClientHold implements Hold, Resource {
     private long safeNanos() {
         long nanos = session.remainingNanos() - marginNanos;
         if (all.size() == 1 ? lock.isOver() : all.stream().anyMatch(HeldLock::isOver)) {
-            lose("its session has ended, or an operator has released it");
+            lose("its session has expired or was closed, or an operator has released it");
         } else if (nanos <= 0) {
             lose("the client could not renew its lease in time");
         }
@@ -317,7 +317,7 @@ final class ClientHold implements Hold, Resource {
         }
         Future<Boolean> checked = lock.check().onSuccess(valid -> {
             if (!valid) {
-                lose("the cell has refused its sequencer");
+                lose("the cell has rejected its sequencer");
             }
         });
         return calls.loop.within(calls.client.retries().connection().patienceMs(), checked);

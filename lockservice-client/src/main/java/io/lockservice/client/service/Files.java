@@ -203,7 +203,7 @@ record Files(Calls calls, SessionKeeper sessions) {
             } else if (each instanceof Options.Repeating again) {
                 if (!(again.failure().getCause() instanceof OutcomeUnknownException first)) {
                     throw new IllegalArgumentException(
-                            "the cell cannot tell this outcome any more: read the file instead");
+                            "the cell no longer remembers this outcome: read the file instead");
                 }
                 call = call.with(operation -> operation.settling(first));
             } else if (!(each instanceof Options.FencedBy || each instanceof Options.FencedByHold)) {

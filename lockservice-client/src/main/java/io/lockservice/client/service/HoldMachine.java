@@ -42,7 +42,7 @@ final class HoldMachine {
         if (phase == HoldPhase.STOP_SEEN) {
             return "was not lost, but this code saw a request to stop and may be incomplete: " + reason;
         }
-        return phase.state == HoldState.LOST ? "was lost while this program used it: " + reason : null;
+        return phase.state == HoldState.LOST ? "was lost while this client used it: " + reason : null;
     }
 
     /** The application checks its hold. */

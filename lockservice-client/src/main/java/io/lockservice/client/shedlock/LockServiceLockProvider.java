@@ -137,7 +137,7 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
             LOG.log(
                     System.Logger.Level.WARNING,
                     isClosed
-                            ? hold.name() + " stays held until lockAtMostFor is over, because the client is closed"
+                            ? hold.name() + " stays held until lockAtMostFor expires, because the client is closed"
                             : "the cell has not confirmed the release of " + hold.name() + " yet; it is retried: " + e);
         }
     }

@@ -8,6 +8,7 @@ public final class LostLockException extends IllegalMonitorStateException {
     private static final long serialVersionUID = 1L;
 
     LostLockException(String name) {
-        super("the lock " + name + " was lost while it was held: its session ended, or an operator released it");
+        super("the lock " + name
+                + " was lost while it was held: its session expired or was closed, or an operator released it");
     }
 }

@@ -141,6 +141,6 @@ final class HttpMessages {
     }
 
     private static ProtocolException notHttp(String why) {
-        return new ProtocolException("the reply is not HTTP: " + why + ". Check what runs at this address");
+        return new ProtocolException("the response is not HTTP: " + why + ". Check what runs at this address");
     }
 }

@@ -106,7 +106,7 @@ final class SocketConnection {
         isSent = false;
         stopTimer();
         timer = timers.schedule(
-                () -> closeDuring(next, new TimeoutException(address + " did not answer within " + atMostMs + " ms")),
+                () -> closeDuring(next, new TimeoutException(address + " did not respond within " + atMostMs + " ms")),
                 atMostMs,
                 TimeUnit.MILLISECONDS);
     }

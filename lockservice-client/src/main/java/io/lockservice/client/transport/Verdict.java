@@ -47,9 +47,9 @@ public enum Verdict {
                 && HTTPS.matcher(response.body().toString()).find()) {
             return new ProtocolException(address + " uses TLS; write https:// instead of http://");
         }
-        return new ProtocolException(address + " answered with status " + response.status()
-                + ", but not as a replica does. Check what runs at this address, and whether a proxy in between refuses"
-                + " requests, removes the Lockservice headers of answers, or compresses or truncates their bodies");
+        return new ProtocolException(address + " responded with status " + response.status()
+                + ", but not as a replica does. Check what runs at this address, and whether a proxy in between rejects"
+                + " requests, removes the Lockservice headers of responses, or compresses or truncates their bodies");
     }
 
     static Verdict of(Response response, String path) {

@@ -220,7 +220,7 @@ public final class Step<T> {
     private static Stat requireStat(NodeApi.Result result) {
         Stat stat = result.stat();
         if (stat == null) {
-            throw new LockServiceException("bad-answer", "the cell's answer has no metadata of a node");
+            throw new LockServiceException("bad-answer", "the cell's response has no metadata of a node");
         }
         return stat;
     }

@@ -27,7 +27,7 @@ public final class TransactionResult {
         List<NodeApi.Result> all = reply.value().results();
         if (all.size() != steps.size()) {
             throw new LockServiceException(
-                    "bad-answer", "the cell's answer has " + all.size() + " results for " + steps.size() + " steps");
+                    "bad-answer", "the cell's response has " + all.size() + " results for " + steps.size() + " steps");
         }
         Map<Step<?>, @Nullable Object> results = new HashMap<>();
         for (int i = 0; i < all.size(); i++) {

@@ -177,7 +177,7 @@ final class Deployments implements Candidate {
                 return asked.recover(other -> {
                             LOG.log(
                                     System.Logger.Level.DEBUG,
-                                    "a verticle failed, or was undeployed by the program",
+                                    "a verticle failed, or was undeployed by the application",
                                     other);
                             return Future.succeededFuture();
                         })
@@ -214,7 +214,7 @@ final class Deployments implements Candidate {
             Promise<Void> begun = Promise.promise();
             synchronized (this) {
                 if (givenUp) {
-                    return Future.failedFuture("the leadership is over");
+                    return Future.failedFuture("the leadership has ended");
                 }
                 startedIn = here;
                 start = begun.future();

@@ -153,7 +153,7 @@ class HttpsTest {
                 ClientOptions.of(replica.url())
                         .authority(files.authority())
                         .certificate(others.certificate("operator"), others.key("operator")),
-                "refuses this client's certificate");
+                "rejects this client's certificate");
     }
 
     @Test

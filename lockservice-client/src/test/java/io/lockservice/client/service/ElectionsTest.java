@@ -154,7 +154,7 @@ class ElectionsTest extends ServiceFixture {
                             "the leader's work for .* failed; this candidate queues again in .*",
                             "leads " + name + " with token " + terms.take().token(),
                             "no longer leads " + name + ": its work has ended",
-                            "the work for " + name + " has returned, so this program is no longer a candidate.*"),
+                            "the work for " + name + " has returned, so this client is no longer a candidate.*"),
                     log.messages());
         }
         assertThrows(IllegalArgumentException.class, () -> own.lock(name, LockOption.retryOnError()));

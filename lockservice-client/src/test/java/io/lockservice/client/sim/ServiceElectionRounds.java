@@ -22,7 +22,7 @@ final class ServiceElectionRounds implements Rounds {
         this.world = world;
         world.trace.allowError("the leader's work for " + NAME + " failed");
         // The candidate judges the reason itself.
-        world.trace.allowError("this program is no longer a candidate for " + NAME);
+        world.trace.allowError("this client is no longer a candidate for " + NAME);
     }
 
     @Override

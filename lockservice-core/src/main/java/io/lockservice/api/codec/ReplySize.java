@@ -41,7 +41,7 @@ public final class ReplySize {
     public static Problem tooLarge(String what, long bytes, long limitBytes, String remedy) {
         return new Problem(
                 ProblemCode.CONTENT_TOO_LARGE,
-                what + " would have " + bytes + " bytes, and one reply may have " + limitBytes + "; " + remedy,
+                what + " would have " + bytes + " bytes, and one response may have " + limitBytes + "; " + remedy,
                 new Problem.Limit(limitBytes));
     }
 

@@ -139,7 +139,7 @@ public final class MemoryAdmission implements Duty {
                         "the contents that this transaction reads",
                         readBytes,
                         mostReadBytes,
-                        "nothing was done, read fewer files at once");
+                        "nothing was done, read fewer files in one request");
     }
 
     /** Why a write that was not executed before is refused, or null if it is not. */

@@ -172,11 +172,11 @@ public final class ChunkScheduler implements Duty {
     /** Keeps the call if it has to wait. Returns whether it has to. */
     public boolean holdsBack(PendingCall call) {
         if (call.footprint().any(this::endsLargeSession) && !largeCloses.takesTurn(call.key())) {
-            keep(largeCloses.waiting(), call, "the ends of other large sessions");
+            keep(largeCloses.waiting(), call, "the closing of other large sessions");
         } else if (backpressure.slows(call) && !watchedWrites.takesTurn(call.key())) {
             keep(watchedWrites.waiting(), call, "the delivery of earlier events to many watchers");
         } else if (state.holdsBack(call.call())) {
-            keep(waiting, call, "the end of a large change of these nodes, which goes on");
+            keep(waiting, call, "the completion of a large change of these nodes, which is in progress");
         } else {
             return false;
         }

@@ -182,7 +182,8 @@ public final class Links implements Lines {
             return "";
         } else if (report == null || !answers(peer(leader))) {
             return "replica " + leader
-                    + " leads, but does not hear this replica; check that this one can connect to its bus port";
+                    + " is the leader, but receives nothing from this replica; check that this replica can connect to its bus"
+                    + " port";
         }
         return report.condition().isServing()
                 ? ""

@@ -24,19 +24,19 @@ public enum Limit {
     WATCH_BYTES("watchBytes", "this replica has too many watches for its heap"),
 
     /** HTTP requests whose headers are incomplete, or that wait behind another one. */
-    HEAD_BYTES("headBytes", "too many incomplete requests at once"),
+    HEAD_BYTES("headBytes", "too many concurrent incomplete requests"),
 
     /** The bodies, long headers and ZooKeeper frames of requests that have no reply yet. */
-    BODY_BYTES("bodyBytes", "too many large requests at once"),
+    BODY_BYTES("bodyBytes", "too many concurrent large requests"),
 
     /** What ZooKeeper connections had read already when they found no room in {@link #BODY_BYTES}. */
     PAUSED_BYTES("pausedBytes", "too many connections wait for memory"),
 
     /** The transactions that ZooKeeper's port builds, as far as they are larger than their requests. */
-    TRANSLATION_BYTES("translationBytes", "too many large multis at once"),
+    TRANSLATION_BYTES("translationBytes", "too many concurrent large multis"),
 
     /** The long lists of children that ZooKeeper's port builds. The longest need all of this, which multis would never leave free. */
-    LIST_BYTES("listBytes", "too many long lists at once"),
+    LIST_BYTES("listBytes", "too many concurrent long lists"),
 
     /** The open requests of channels. */
     CHANNEL_REQUEST_BYTES("channelRequestBytes", "this replica has too many open requests for its heap"),
@@ -45,7 +45,7 @@ public enum Limit {
     CHANNEL_KEEP_ALIVE_BYTES("channelKeepAliveBytes", "this replica has too many open keep-alives for its heap"),
 
     /** Replies that clients have not received yet, see {@link ReplyQueue}. */
-    REPLY_BYTES("replyBytes", "more large replies are due than the replica can send and its clients take"),
+    REPLY_BYTES("replyBytes", "more large responses are due than the replica can send and its clients read"),
 
     /** The connections of health checks. Silent instances keep theirs until the timeout. */
     CHECK_CONNECTIONS(

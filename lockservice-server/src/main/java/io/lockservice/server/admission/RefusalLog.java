@@ -68,7 +68,7 @@ final class RefusalLog {
         if (logged.size() < LINES_PER_PERIOD && logged.add(tenant.isPrincipal() ? key + " " + tenant.name() : key)) {
             LOG.log(
                     Level.WARNING,
-                    "{0}: refused or delayed {1} {2}: {3}",
+                    "{0}: rejected or delayed {1} {2}: {3}",
                     key,
                     switch (tenant.kind()) {
                         case OPERATOR, PRINCIPAL -> "the principal";

@@ -91,7 +91,7 @@ final class LoggedWrites {
             throw tooSmall;
         } catch (RuntimeException | Error thrown) {
             state = null;
-            notes.add("This program stops in the log: "
+            notes.add("The replay of the log stops here: "
                     + CommandFailed.inSlot(entry.slot(), thrown).getMessage());
             listWithoutState(entry, LoggedWrite.NOT_APPLIED, applied);
             return true;

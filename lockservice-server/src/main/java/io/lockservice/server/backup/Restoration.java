@@ -133,8 +133,8 @@ public record Restoration(List<String> lines) {
             });
             String begin = new String(bytes, StandardCharsets.UTF_8);
             if (begin.startsWith("{\"type\":\"/problems/")) {
-                throw new RestoreRefused(from + " is not a backup, but the error reply of a replica: " + begin.strip()
-                        + "; take another one, and download with curl -f");
+                throw new RestoreRefused(from + " is not a backup, but the error response of a replica: "
+                        + begin.strip() + "; take another one, and download with curl -f");
             }
         }
     }
@@ -186,7 +186,7 @@ public record Restoration(List<String> lines) {
         lines.add(
                 "These continue from the backup, and can repeat: the numbers in sequential names, and the counts of ledgers,"
                         + " which are the version, cversion and aversion of a znode.");
-        lines.add("Sessions that were open in the backup and have ended: " + initial.endedSessions()
+        lines.add("Sessions that were open in the backup and are now closed: " + initial.endedSessions()
                 + "; locks that they held or waited for and that are free: " + initial.freedLocks() + ".");
         return lines;
     }
@@ -195,8 +195,8 @@ public record Restoration(List<String> lines) {
         List<String> lines = new ArrayList<>();
         lines.add("If this is a copy with addresses of its own, start it now, and leave the old cell running.");
         lines.add(
-                "If it replaces the old cell, stop all old voters. Wait until the longest lease has passed since: until then a"
-                        + " client may believe that it holds a lock. Observers can keep answering meanwhile.");
+                "If it replaces the old cell, stop all old voters. Wait until the longest lease has passed since: until"
+                        + " then a client may believe that it holds a lock. Observers can keep serving in the meantime.");
         lines.addAll(wait);
         lines.add("After the wait, stop all old replicas and move their data directories away. Then start replica "
                 + replicaId + " with --data " + data + others(config, replicaId) + ".");

@@ -50,9 +50,11 @@ final class RestoreWait {
                     + " more");
         }
         lines.add(
-                "A holder may be newer than the backup, so also wait for the longest lease with which your programs take locks.");
+                "A holder may be newer than the backup, so also wait for the longest lease with which your applications"
+                        + " acquire locks.");
         lines.add(
-                "The restore ends all lock-delays. If your programs use them, add the longest, which is a minute at most.");
+                "The restore cancels all lock-delays. If your applications use them, add the longest, which is a minute at"
+                        + " most.");
         return lines;
     }
 

@@ -57,10 +57,9 @@ final class Strangers {
         if (isNamed && throttle.isDue(stranger.toString())) {
             LOG.log(
                     Level.WARNING,
-                    "replica {0}: ignores a stranger that calls itself replica {1}, at the address {2}. {3}, and the id of"
-                            + " this cell is {4}. Correct the cell file that lists the wrong machine. After a restore, start each"
-                            + " replica that has old data with an empty directory. See"
-                            + " docs/running/cell-id.md",
+                    "replica {0}: cell id mismatch: ignores a peer that identifies as replica {1}, at the address {2}. {3},"
+                            + " and the id of this cell is {4}. Correct the cell file that lists the wrong machine. After a restore,"
+                            + " start each replica that has old data with an empty directory. See docs/running/cell-id.md",
                     self,
                     sender.replica(),
                     address,

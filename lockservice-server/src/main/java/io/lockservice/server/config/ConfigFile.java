@@ -312,7 +312,8 @@ public final class ConfigFile {
             if (member.zookeeperPlain() != 0 && (member.zookeeper() == 0 || !config.isHttps())) {
                 throw root.error(
                         key,
-                        "is a second port beside one with TLS; give the replica a port zookeeper, and set tls.http to true, or leave it out");
+                        "is a second port alongside one with TLS; give the replica a port zookeeper, and set tls.http to true, or"
+                                + " leave it out");
             } else if (member.zookeeperPlain() != 0 && principal == null) {
                 throw root.error(
                         "zookeeper.plainPrincipal", "is missing, although there is " + key + "; " + PLAIN_PRINCIPAL);

@@ -66,7 +66,7 @@ public record ConfiguredFile(Path path, String key, boolean isOptional) {
                     LOG.log(Level.INFO, "{0} has changed, and its new content counts from now on", path);
                     onChange.accept(value);
                 },
-                problem -> LOG.log(Level.WARNING, "the former content stays in use: {0}", problem));
+                problem -> LOG.log(Level.WARNING, "reload failed, the previous content is still used: {0}", problem));
     }
 
     public ConfigException error(String problem) {

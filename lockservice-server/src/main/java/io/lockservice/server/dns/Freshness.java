@@ -167,10 +167,10 @@ final class Freshness {
         if (isStale && !toldStale) {
             LOG.log(
                     Level.WARNING,
-                    "DNS gives stale answers, because this replica is cut off from a majority or far behind;"
-                            + " check the network and the other replicas");
+                    "DNS serves stale data, because this replica is partitioned from the majority or far behind; check the"
+                            + " network and the other replicas");
         } else if (toldStale && !isStale) {
-            LOG.log(Level.INFO, "DNS gives current answers again");
+            LOG.log(Level.INFO, "DNS serves current data again");
         }
         toldStale = isStale;
     }

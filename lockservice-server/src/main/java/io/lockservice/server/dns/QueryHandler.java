@@ -100,10 +100,7 @@ final class QueryHandler {
         metrics.dropped(Dropped.FAILED);
         if (!isQuiet) {
             isQuiet = true;
-            LOG.log(
-                    Level.ERROR,
-                    "a DNS query could not be answered; this is logged once, further ones are only counted",
-                    mistake);
+            LOG.log(Level.ERROR, "a DNS query failed; this is logged once, later failures are only counted", mistake);
         }
     }
 }

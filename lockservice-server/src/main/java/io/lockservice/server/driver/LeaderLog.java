@@ -25,15 +25,15 @@ final class LeaderLog {
         String reason = status.hiccups().leaderChangeReason();
         String because = before == 0 || reason.isEmpty() ? "" : ", because " + reason;
         if (leader == self) {
-            LOG.log(Level.INFO, "replica {0}: leads the cell{1}", self, because);
+            LOG.log(Level.INFO, "replica {0}: is the leader of the cell{1}", self, because);
         } else if (leader != 0) {
             LOG.log(Level.INFO, "replica {0}: follows replica {1}{2}", self, leader, because);
         } else if (before == self) {
-            LOG.log(Level.INFO, "replica {0}: leads no more{1}", self, because);
+            LOG.log(Level.INFO, "replica {0}: lost leadership{1}", self, because);
         } else {
             LOG.log(
                     Level.INFO,
-                    "replica {0}: replica {1} leads no more{2}. No other leader is known yet",
+                    "replica {0}: replica {1} lost leadership{2}. No other leader is known yet",
                     self,
                     before,
                     because);

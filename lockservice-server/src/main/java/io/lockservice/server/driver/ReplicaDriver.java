@@ -557,8 +557,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     private String heapWarning() {
         ReplicaStatus.Heap heap = status.heap();
         return "The state of the cell takes " + heap.stateBytes() / MIB + " of the " + heap.limitBytes() / MIB
-                + " MiB that the heap of this replica has for it. At the limit the cell refuses requests that make it larger:"
-                + " delete what is not needed, or start each replica with a larger heap (-Xmx)";
+                + " MiB that the heap of this replica has for it. At the limit the cell rejects requests that make it"
+                + " larger: delete what is not needed, or start each replica with a larger heap (-Xmx)";
     }
 
     private void addInput(Input input) {
@@ -730,8 +730,8 @@ public final class ReplicaDriver implements ReplicaCalls {
             } else if (effect instanceof Effect.SlowReader slow) {
                 LOG.log(
                         Level.WARNING,
-                        "a write to {0} waits for {1} to invalidate a cache entry. If that client hangs, the write waits"
-                                + " until its lease is over",
+                        "a write to {0} waits for {1} to invalidate a cache entry. If that client hangs, the write waits until its"
+                                + " lease expires",
                         slow.name(),
                         slow.reader());
             } else if (effect instanceof Effect.Reconfigured reconfigured) {
@@ -858,7 +858,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         try {
             answer.accept(given);
         } catch (RuntimeException broken) {
-            LOG.log(Level.ERROR, "could not pass an answer to its client", broken);
+            LOG.log(Level.ERROR, "could not pass a response to its client", broken);
         }
     }
 

@@ -145,11 +145,11 @@ final class FetchedKeys {
         try {
             IssuerKeys parsed = IssuerKeys.parse(document);
             if (parsed.usable().size() + parsed.leftOut().size() > MAX_KEYS) {
-                throw new IOException("the reply has more than " + MAX_KEYS + " keys");
+                throw new IOException("the response has more than " + MAX_KEYS + " keys");
             }
             return parsed;
         } catch (IllegalArgumentException wrong) {
-            throw new IOException("the reply is no JWKS; check the address", wrong);
+            throw new IOException("the response is no JWKS; check the address", wrong);
         }
     }
 

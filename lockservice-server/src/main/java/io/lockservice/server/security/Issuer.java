@@ -85,7 +85,7 @@ final class Issuer {
         if (keys.usable().isEmpty()) {
             LOG.log(
                     Level.WARNING,
-                    "{0} has no usable key any more, so every JWT of its issuer is refused",
+                    "{0} has no usable key any more, so every JWT of its issuer is rejected",
                     file.path());
         }
     }

@@ -204,7 +204,7 @@ public record DirectoryIdentity(
         }
         if (Integer.parseInt(version) != FORMAT_VERSION) {
             throw new UnusableDataException("The data directory has format " + version + " (" + file
-                    + "), and this program knows format " + FORMAT_VERSION
+                    + "), and this server knows format " + FORMAT_VERSION
                     + ": run the version of lockservice that wrote it, or a newer one.");
         }
     }

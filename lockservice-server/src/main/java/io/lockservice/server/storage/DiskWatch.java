@@ -190,8 +190,8 @@ public final class DiskWatch implements AutoCloseable {
             case LOW ->
                 LOG.log(
                         Level.WARNING,
-                        "{0}: its disk is nearly full: {1} bytes are free and {2} are needed. Free disk space. While most"
-                                + " disks are nearly full, the cell refuses requests that make its state larger",
+                        "{0}: its disk is nearly full: {1} bytes are free and {2} are needed. Free disk space. While most disks"
+                                + " are nearly full, the cell rejects requests that make its state larger",
                         name,
                         freeBytes,
                         neededBytes);

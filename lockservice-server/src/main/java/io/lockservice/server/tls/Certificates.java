@@ -132,7 +132,7 @@ record Certificates(X509ExtendedKeyManager key, List<Link> path, X509ExtendedTru
             said = String.valueOf(cause.getMessage());
             cause = cause.getCause();
         }
-        return "of " + own.getSubjectX500Principal() + " would be refused by the other replicas, which trust "
+        return "of " + own.getSubjectX500Principal() + " would be rejected by the other replicas, which trust "
                 + authority + ": " + said;
     }
 }

@@ -29,7 +29,7 @@ public final class ReplicaTls {
     private static final Logger LOG = System.getLogger(ReplicaTls.class.getName());
     private static final long POLL_INTERVAL_MS = 1_000;
     private static final String WITHDRAWN =
-            "was revoked, so the other replicas refuse it; give a new one with a new key";
+            "was revoked, so the other replicas reject it; give a new one with a new key";
 
     private final Tls files;
     private final int replicaId;

@@ -141,7 +141,7 @@ final class ClientConnection implements Drainable {
             close(disconnect);
         } catch (RuntimeException mistake) {
             LOG.log(Level.ERROR, "could not serve the ZooKeeper client " + caller.address(), mistake);
-            close(new Disconnect(Reason.MISTAKE, "a mistake in this program; report the lines before"));
+            close(new Disconnect(Reason.MISTAKE, "an internal error; report the preceding log lines"));
         }
     }
 
@@ -266,10 +266,10 @@ final class ClientConnection implements Drainable {
         // The session may have ended since the leader answered.
         if (opened == null || !port.hasSession(opened.session())) {
             out.add(done.reply(0));
-            out.end(
-                    new Disconnect(
-                            Reason.SESSION_UNKNOWN,
-                            "it is told that its session has expired. The session has ended, belongs to another cell or principal, or has another password"));
+            out.end(new Disconnect(
+                    Reason.SESSION_UNKNOWN,
+                    "it is told that its session has expired. The session has expired or was closed, belongs to another cell"
+                            + " or principal, or has another password"));
             return;
         }
         RequestPipeline begun = new RequestPipeline(port, waits, caller, out, opened, this);
@@ -380,7 +380,7 @@ final class ClientConnection implements Drainable {
             if (pipeline != null && !pipeline.lease().isEnding()) {
                 throw new Disconnect(
                         Reason.SESSION_ENDED,
-                        "its session has expired, or an operator or another connection has ended it");
+                        "its session has expired, or an operator or another connection has closed it");
             }
         });
     }

@@ -80,7 +80,7 @@ final class PortLog {
 
         /** An ordinary result, such as a znode that is missing, has no line. */
         void refused(ErrorReply error) {
-            say("refusing a request", error.reason(), error);
+            say("rejecting a request", error.reason(), error);
         }
 
         private void say(String action, @Nullable Reason reason, RuntimeException why) {

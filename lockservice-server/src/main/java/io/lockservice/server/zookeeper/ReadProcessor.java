@@ -165,7 +165,7 @@ final class ReadProcessor {
             throw new ErrorReply(
                     ErrorCode.MARSHALLING_ERROR,
                     Reason.REPLY_SIZE,
-                    "the protocol allows no reply of more than 2 GiB; read the list page by page with lockctl ls");
+                    "the protocol allows no response of more than 2 GiB; read the list page by page with lockctl ls");
         } else if (replyBytes >= ReplyQueue.SMALL_BYTES && !replyRoom.take(replyBytes)) {
             dropLists();
             throw new Later();

@@ -65,10 +65,10 @@ final class ReplyBuffer {
     }
 
     private void cutOff() {
-        onEnd.accept(
-                new Disconnect(
-                        Reason.UNREAD_REPLIES,
-                        "the client does not read its replies and notifications; check the client, or give the replica more heap (-Xmx)"));
+        onEnd.accept(new Disconnect(
+                Reason.UNREAD_REPLIES,
+                "the client does not read its responses and notifications; check the client, or give the replica more heap"
+                        + " (-Xmx)"));
     }
 
     /** Adds a reply. Call it only if there was room after the last one. */

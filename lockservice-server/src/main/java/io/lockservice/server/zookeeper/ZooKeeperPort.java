@@ -225,7 +225,7 @@ public final class ZooKeeperPort {
 
     private void failed(RuntimeException mistake) {
         LOG.log(Level.ERROR, "could not notify the ZooKeeper clients", mistake);
-        closeAll(new Disconnect(Reason.MISTAKE, "a mistake in this program; report the lines before"));
+        closeAll(new Disconnect(Reason.MISTAKE, "an internal error; report the preceding log lines"));
     }
 
     /** The protocol opens the session before a client can send a secret, so only a certificate can say whose the session is. */

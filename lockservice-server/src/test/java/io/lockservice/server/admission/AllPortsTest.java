@@ -152,7 +152,7 @@ final class AllPortsTest {
     }
 
     private boolean isLogged(String limit) throws IOException {
-        return Pattern.compile(Pattern.quote(limit + ": refused or delayed the principal " + greedy) + "[: ]")
+        return Pattern.compile(Pattern.quote(limit + ": rejected or delayed the principal " + greedy) + "[: ]")
                 .matcher(cell.log(1))
                 .find();
     }

@@ -153,8 +153,8 @@ class RestorationTest {
 
     @Test
     void showsTheProblemIfTheFileIsAnErrorAnswer() throws IOException {
-        Files.writeString(backup, "{\"type\":\"/problems/no-leader\",\"detail\":\"no leader answered in time\"}");
-        assertSays("no leader answered in time", assertThrows(RestoreRefused.class, this::restore));
+        Files.writeString(backup, "{\"type\":\"/problems/no-leader\",\"detail\":\"no leader responded in time\"}");
+        assertSays("no leader responded in time", assertThrows(RestoreRefused.class, this::restore));
     }
 
     @Test

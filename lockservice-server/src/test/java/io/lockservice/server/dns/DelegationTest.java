@@ -48,7 +48,7 @@ final class DelegationTest {
                                 resolver.all("sending query: (service.sd)").isEmpty());
                     }
                 }
-                assertEquals(List.of(), replica.all("(could not be answered)"));
+                assertEquals(List.of(), replica.all("(a DNS query failed)"));
             }
         }
     }

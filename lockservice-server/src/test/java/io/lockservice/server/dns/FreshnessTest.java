@@ -167,9 +167,8 @@ final class FreshnessTest {
             replica.answer(call -> new Reply.Done());
             assertEquals(Age.FRESH, afterACheckIn(1));
             assertEquals(Age.FRESH, afterACheckIn(1));
-            assertEquals(lines, log.containing("DNS gives stale answers").size());
-            assertEquals(
-                    lines, log.containing("DNS gives current answers again").size());
+            assertEquals(lines, log.containing("DNS serves stale data").size());
+            assertEquals(lines, log.containing("DNS serves current data again").size());
         }
     }
 

@@ -20,9 +20,9 @@ final class LeaderLogTest {
             assertEquals(
                     List.of(
                             "replica 2: follows replica 1",
-                            "replica 2: replica 1 leads no more, because of this. No other leader is known yet",
-                            "replica 2: leads the cell",
-                            "replica 2: leads no more, because of this",
+                            "replica 2: replica 1 lost leadership, because of this. No other leader is known yet",
+                            "replica 2: is the leader of the cell",
+                            "replica 2: lost leadership, because of this",
                             "replica 2: follows replica 3",
                             "replica 2: follows replica 1, because of this"),
                     lines.containing(""));

@@ -228,7 +228,7 @@ final class AuthenticationTest {
 
             Files.writeString(tokens, "this is no hash\n");
             callers.refresh();
-            assertEquals(200, server.get("/v1/whoami", BOB).status(), "the former content stays in use");
+            assertEquals(200, server.get("/v1/whoami", BOB).status(), "the previous content is still used");
         }
     }
 

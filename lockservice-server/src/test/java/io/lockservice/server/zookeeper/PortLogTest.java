@@ -36,7 +36,7 @@ final class PortLogTest {
                 lines.get(0));
         assertTrue(
                 lines.get(1)
-                        .matches("WARNING refusing a request .*, session 0xab\\): quota: .*quotas.principalNodes.*"),
+                        .matches("WARNING rejecting a request .*, session 0xab\\): quota: .*quotas.principalNodes.*"),
                 lines.get(1));
     }
 

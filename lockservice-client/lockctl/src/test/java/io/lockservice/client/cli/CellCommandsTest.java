@@ -179,7 +179,7 @@ class CellCommandsTest extends CommandTest {
         try {
             for (String command : List.of("backup " + file, "watch /ls/local", "status", "resolve web")) {
                 String[] arguments = ("--timeout 1 --cell " + url + " " + command).split(" ", -1);
-                run(arguments).failed(3, "no replica of the cell answers");
+                run(arguments).failed(3, "no replica of the cell responds");
             }
         } finally {
             site.stop(0);

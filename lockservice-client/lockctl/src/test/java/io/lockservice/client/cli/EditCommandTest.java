@@ -82,7 +82,7 @@ class EditCommandTest extends CommandTest {
     void nothingIsWrittenWithoutAChange() {
         String stat = run("stat", NAME).out();
         assertEquals("not changed\n", edit("true").succeeded().out());
-        edit("false").failed(1, "the editor ended with status 1");
+        edit("false").failed(1, "the editor exited with status 1");
         script(": > \"$1\"").failedAfterWaiting(1, "the text is empty");
         assertEquals(stat, run("stat", NAME).out());
     }

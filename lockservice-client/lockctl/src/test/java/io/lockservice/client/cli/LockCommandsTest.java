@@ -207,7 +207,7 @@ class LockCommandsTest extends CommandTest {
             elect.awaitNote("lockctl is still a candidate");
             cell.repair();
             elect.awaitLines(led, 1);
-            assertTrue(elect.err().startsWith("lockctl: no replica of the cell answers"), elect::err);
+            assertTrue(elect.err().startsWith("lockctl: no replica of the cell responds"), elect::err);
         }
     }
 
@@ -225,7 +225,7 @@ class LockCommandsTest extends CommandTest {
             Files.createFile(fail);
             HeldLock successor = result(next);
             assertEquals(List.of(), Running.alive(left));
-            elect.awaitNote("the command ended with status 7");
+            elect.awaitNote("the command exited with status 7");
             awaitWaiters(NAME, 1);
             successor.close();
             elect.awaitLines(pids, 2);

@@ -423,7 +423,7 @@ class LockctlJarIT extends CellTest {
         Process process = jar("elect", "/ls/local/e", "--lease", "10", "--", "sh", "-c", "echo $LOCKSERVICE_TOKEN");
         BufferedReader lines = lines(process);
         long first = tokenOfTerm(lines);
-        assertTrue(lines.readLine().contains("the command ended with status 0; still leading, restarting it in"));
+        assertTrue(lines.readLine().contains("the command exited with status 0; still leading, restarting it in"));
         assertEquals(first, Long.parseLong(lines.readLine()));
         process.toHandle().destroy();
         assertEquals(143, process.waitFor());

@@ -80,7 +80,7 @@ class MayStopCommandTest {
                     cell,
                     "add 4 --observer --host 127.0.0.1 --bus " + cell.busPort(4) + " --http "
                             + cell.uri(4, "").getPort());
-            awaitStatus(cell, "", "observer  replica 4, slots behind: 0, last heard .*\n4 +observer +\\S+ +yes +0 ");
+            awaitStatus(cell, "", "observer  replica 4, slots behind: 0, last contact .*\n4 +observer +\\S+ +yes +0 ");
             assertEquals("replica 4 is a voter\n", change(cell, "promote 4"));
             assertEquals("replica 3 is an observer\n", change(cell, "demote 3"));
             run(cell, "members promote 9").failed(1, "not-found");
@@ -101,7 +101,7 @@ class MayStopCommandTest {
             run(cell, "may-stop 3 --wait 2m").succeeded();
 
             cell.kill(List.of(1, 2));
-            awaitAdvice(cell, "only observers answer");
+            awaitAdvice(cell, "only observers respond");
             run(cell, "may-stop 3 --timeout 2 --wait 2m").succeeded();
             cell.kill(3);
             cell.start(1);
@@ -116,7 +116,7 @@ class MayStopCommandTest {
             cell.observer(2);
             cell.start(1);
 
-            awaitAdvice(cell, "every replica of its file runs, observers too");
+            awaitAdvice(cell, "every replica in its configuration file is running");
         }
     }
 

@@ -91,7 +91,7 @@ class TwoCellsTest {
         try (Running ahead = new Running(new String[] {own.replica(1).url()}, "watch", FILE, "--since=5000")) {
             ahead.awaitNote("created again or restored");
             Revisions.beginAnew(own);
-            ahead.awaitNote("no address answers for the cell " + id);
+            ahead.awaitNote("no address responds for the cell " + id);
         }
     }
 }

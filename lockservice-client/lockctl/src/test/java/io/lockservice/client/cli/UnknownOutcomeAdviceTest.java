@@ -12,7 +12,7 @@ class UnknownOutcomeAdviceTest {
     void namesNoKeyBecauseLockctlTakesNone() {
         var unknown = new OutcomeUnknownException("repeat it with the same key", "k", 0, new IOException("reset"));
         assertEquals(
-                "no answer in time, and the request may have been executed. Check before you repeat it (the last attempt: reset)",
+                "no response in time, and the request may have been executed. Check before you repeat it (the last attempt: reset)",
                 ExitStatus.message(unknown));
     }
 }

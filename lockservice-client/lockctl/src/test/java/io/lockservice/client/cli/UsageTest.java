@@ -206,7 +206,7 @@ class UsageTest {
                 "resolve web --watch"
             })
     void anUnreachableCellIsExitStatus3AndOneLine(String arguments) {
-        run(("--timeout 0.2 " + arguments).split(" ")).failed(3, "no replica of the cell answers");
+        run(("--timeout 0.2 " + arguments).split(" ")).failed(3, "no replica of the cell responds");
     }
 
     /** On a busy machine, the last attempt may still be open at the timeout. The client then cannot rule out that it ran. */
@@ -214,7 +214,7 @@ class UsageTest {
     void aWriteToAnUnreachableCellIsExitStatus3AndOneLine() {
         Ran ran = run("--timeout", "0.2", "put", "/ls/local/x");
         boolean isInDoubt = ran.err().contains("may have been executed");
-        ran.failed(3, isInDoubt ? "Check before you repeat it" : "no replica of the cell answers");
+        ran.failed(3, isInDoubt ? "Check before you repeat it" : "no replica of the cell responds");
     }
 
     @Test

@@ -26,7 +26,7 @@ final class InstanceStatus implements SmartApplicationListener, SmartLifecycle {
     private static final System.Logger LOG = PlainLog.of(InstanceStatus.class);
     private static final long MIN_READINESS_MS = 100;
     private static final Health STARTING = Health.down("the application is starting");
-    private static final Health REFUSING = Health.down("the application refuses traffic");
+    private static final Health REFUSING = Health.down("the application rejects traffic");
 
     private final ApplicationContext context;
     private final LockServiceServiceRegistry services;

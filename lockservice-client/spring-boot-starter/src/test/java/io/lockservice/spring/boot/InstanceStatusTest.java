@@ -106,7 +106,7 @@ class InstanceStatusTest {
             assertEquals("up", text(seen.take()));
             RestClient http = http(web);
             AvailabilityChangeEvent.publish(web, ReadinessState.REFUSING_TRAFFIC);
-            assertEquals("down the application refuses traffic", text(seen.take()));
+            assertEquals("down the application rejects traffic", text(seen.take()));
             set(http, "UP");
             assertEquals("DOWN", get(http, ENDPOINT), "an operator cannot make it ready");
 
@@ -180,7 +180,7 @@ class InstanceStatusTest {
             database = () -> "unknown";
             await("up");
             AvailabilityChangeEvent.publish(web, ReadinessState.REFUSING_TRAFFIC);
-            await("down the application refuses traffic");
+            await("down the application rejects traffic");
             // The application stops although indicators still hang.
         } finally {
             over.countDown();

@@ -71,7 +71,7 @@ class SettingsPostProcessorsTest extends SettingsFixture {
             awaitLogged(output, "gives new values");
             assertEquals("hello Bob " + id, environment.resolvePlaceholders("${greeting} ${id}"));
             write("shop.yml", "guest: Eve\nlogging.level.a: loud");
-            awaitLogged(output, "refuses the change");
+            awaitLogged(output, "rejects the change");
             assertEquals("hello Bob Bob", environment.resolvePlaceholders("${greeting} ${" + EXPORTED + "}"));
         } finally {
             System.clearProperty(EXPORTED);

@@ -153,7 +153,7 @@ class SettingsSecretsTest extends SettingsFixture {
             try (Connection inUse = pool.getConnection()) {
                 sql.execute("create user green password 'new' admin");
                 writeLogin(url, "green", "typo");
-                awaitLogged(output, "refuses the change");
+                awaitLogged(output, "rejects the change");
                 assertEquals("old", pool.getPassword());
                 writeLogin(url, "green", "new");
                 awaitLogged(output, "never refreshes the bean 'dataSource'");

@@ -91,7 +91,7 @@ final class ChannelCall {
     Response take(Incoming.Reply chunk) throws ProtocolException {
         boolean asAgreed = (first == null) == (chunk.status() > 0) && messages.isBegun();
         if (!asAgreed) {
-            throw new ProtocolException("parts of the reply in the wrong order, to request " + chunk.id());
+            throw new ProtocolException("parts of the response in the wrong order, to request " + chunk.id());
         }
         Push push = call.push();
         if (push != null && chunk.status() == INTERIM && chunk.body() != null) {

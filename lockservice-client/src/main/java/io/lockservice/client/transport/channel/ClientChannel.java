@@ -248,7 +248,7 @@ final class ClientChannel implements Wire.Listener {
 
     private void reply(Incoming.Reply reply, int bytes) throws ProtocolException {
         if (outbox == null || wire == null || reply.id() < 2 || reply.id() / 2 > lastNumber) {
-            throw new ProtocolException("a reply to request " + reply.id() + ", which does not exist");
+            throw new ProtocolException("a response to request " + reply.id() + ", which does not exist");
         }
         ChannelCall exchange = exchanges.get(reply.id());
         owe(reply.id() % 2 == 1 ? 0 : bytes, wire);
@@ -268,7 +268,7 @@ final class ClientChannel implements Wire.Listener {
             exchange.promise().complete(response);
         } else if (exchange != null && exchange.isTooLong()) {
             cancel(reply.id(), exchange);
-            exchange.promise().fail(new ChannelBrokenException(address + " sent a reply that is too long"));
+            exchange.promise().fail(new ChannelBrokenException(address + " sent a response that is too long"));
         }
     }
 
@@ -287,7 +287,7 @@ final class ClientChannel implements Wire.Listener {
 
     private void givenUp(long id, ChannelCall exchange) {
         TimeoutException late = new TimeoutException(
-                address + " did not answer within " + exchange.call().timeoutMs() + " ms");
+                address + " did not respond within " + exchange.call().timeoutMs() + " ms");
         boolean written = exchange.messages().isBegun();
         cancel(id, exchange);
         if (heardNanos - exchange.queuedNanos() <= 0) {

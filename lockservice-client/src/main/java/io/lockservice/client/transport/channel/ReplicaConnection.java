@@ -133,7 +133,7 @@ final class ReplicaConnection implements ClientChannel.Owner {
         for (ClientChannel loser : rivalsOf(serving)) {
             rivals.remove(loser);
             // Only after the reply, or its call would be repeated because its other attempt has failed.
-            loop.later(0, () -> loser.retire("has answered on another channel"));
+            loop.later(0, () -> loser.retire("has responded on another channel"));
         }
     }
 

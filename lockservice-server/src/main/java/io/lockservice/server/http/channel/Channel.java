@@ -177,7 +177,7 @@ final class Channel implements WebSocketConnection.Listener, Drainable {
             exchange(request)
                     .fail(new Problem(
                             ProblemCode.OVERLOADED,
-                            "this channel has too many open requests; nothing was done, wait for replies first"));
+                            "this channel has too many open requests; nothing was done, wait for responses first"));
         } else if (!request.takeRoom(bytes)) {
             exchange(request).fail(limit.refusal());
         } else if (isKeepAlive || route.is(Route.Trait.OPENS_SESSION)) {
@@ -316,7 +316,7 @@ final class Channel implements WebSocketConnection.Listener, Drainable {
         if (!replies.giveBack(bytes)) {
             throw new ProblemException(
                     ProblemCode.BAD_REQUEST,
-                    "a credit of " + bytes + " bytes is more than the replies that still need credit");
+                    "a credit of " + bytes + " bytes is more than the responses that still need credit");
         }
         giveBack();
     }
@@ -334,7 +334,7 @@ final class Channel implements WebSocketConnection.Listener, Drainable {
         } else if (request.method().equals(HttpMethod.GET) || fits(body)) {
             ReplyText.write(request.id(), status, headers, body, replies::send);
         } else {
-            refused("the client returns no credit for its replies; send {\"credit\":<bytes>} after reading them");
+            refused("the client returns no credit for its responses; send {\"credit\":<bytes>} after reading them");
         }
         all.metrics().ended(request.method(), status, all.nanoClock().getAsLong() - request.startNanos());
     }
@@ -365,7 +365,7 @@ final class Channel implements WebSocketConnection.Listener, Drainable {
     /** Checks whether the client is alive, and refuses bodies that take too long. */
     void sweep() {
         if (!caller.hasValidCredentials()) {
-            stop("your credentials have ended; open another channel with new ones");
+            stop("your credentials are no longer valid; open another channel with new credentials");
             return;
         }
         connection.sweep(settings.pingAfterMs(), settings.silentMs());

@@ -176,7 +176,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         if (silentForMs > pingAfterMs + silentMs) {
-            close(CloseCode.POLICY, "no answer to a ping");
+            close(CloseCode.POLICY, "no response to a ping");
         } else if (silentForMs > pingAfterMs && !pinged) {
             pinged = true;
             ChannelFuture unused = netty.writeAndFlush(new PingWebSocketFrame());

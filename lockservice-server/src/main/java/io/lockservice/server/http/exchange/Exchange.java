@@ -269,7 +269,7 @@ public final class Exchange {
         boolean problems = accept != null && accept.contains(ReplyWriter.PROBLEM);
         if (Accept.quality(accept, type) == 0 && !(problems && Accept.quality(accept, ReplyWriter.PROBLEM) > 0)) {
             throw new ProblemException(
-                    ProblemCode.NOT_ACCEPTABLE, "the reply is " + type + ": accept that, or send no Accept header");
+                    ProblemCode.NOT_ACCEPTABLE, "the response is " + type + ": accept that, or send no Accept header");
         }
     }
 
@@ -757,7 +757,7 @@ public final class Exchange {
                         && header("Lockservice-Timeout-Ms") == null
                 ? new Problem(
                         problem.code(),
-                        problem.detail() + ". With consistency=stale, a replica answers without a leader",
+                        problem.detail() + ". With consistency=stale, a replica responds without a leader",
                         problem.extras())
                 : problem;
     }

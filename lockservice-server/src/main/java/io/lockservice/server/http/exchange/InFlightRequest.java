@@ -22,12 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class InFlightRequest {
     static final Problem CREDENTIALS_ENDED = new Problem(
-            ProblemCode.UNAUTHENTICATED, "your credentials have ended; send the request again with new ones");
+            ProblemCode.UNAUTHENTICATED,
+            "your credentials are no longer valid; send the request again with new credentials");
 
     private static final Problem CREDENTIALS_ENDED_IN_WRITE = new Problem(
             ProblemCode.UNAUTHENTICATED,
-            "your credentials have ended while this write waited. It may have been done: retry it with new ones"
-                    + " and the same Idempotency-Key to find out");
+            "your credentials became invalid while this write waited. It may have been done: retry it with new"
+                    + " credentials and the same Idempotency-Key to find out");
 
     /** A write that does not ask to wait may take this long, because its caller learns the outcome only from the reply. */
     private static final long FINISH_NANOS = 1_000_000_000;

@@ -17,7 +17,7 @@ final class JsonMistake {
     }
 
     private static final List<Kind> KINDS = List.of(
-            new Kind("^Unexpected end-of-input", "it ends too early; close each string, array and object"),
+            new Kind("^Unexpected end-of-input", "it is truncated; close each string, array and object"),
             new Kind("^Non-standard token '([^']*)'", "JSON has no number $1"),
             new Kind("^Unrecognized token '([^']*)'", "'$1' is no value; write text in double quotes"),
             new Kind("^Unexpected close marker '(.)'", "'$1' closes nothing that is open here"),

@@ -64,6 +64,6 @@ public final class Cursor {
     /** The error for an invalid {@code after}. */
     public static ProblemException notACursor() {
         return new ProblemException(
-                Problem.badField(FIELD, "after must be the 'next' of an earlier reply, or be left out"));
+                Problem.badField(FIELD, "after must be the 'next' of an earlier response, or be left out"));
     }
 }

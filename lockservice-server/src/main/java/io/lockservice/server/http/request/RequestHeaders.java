@@ -105,8 +105,8 @@ public record RequestHeaders(
         if (!origin.equalsIgnoreCase("http://" + host) && !origin.equalsIgnoreCase("https://" + host)) {
             throw new ProblemException(
                     ProblemCode.PERMISSION_DENIED,
-                    "a web page of another origin can neither write nor open a channel; a program should not send the header"
-                            + " Origin");
+                    "a web page of another origin can neither write nor open a channel; other clients should not send the"
+                            + " header Origin");
         }
     }
 

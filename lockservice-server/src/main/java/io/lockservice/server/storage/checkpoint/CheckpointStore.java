@@ -169,7 +169,7 @@ public final class CheckpointStore {
             return CheckpointFile.loadProved(file, cell, maxContentBytes);
         } catch (DamagedCheckpoint unknown) {
             throw new UnknownFormat(
-                    "The checkpoint " + file + " cannot be taken by this program (" + unknown.getMessage() + ")");
+                    "The checkpoint " + file + " cannot be loaded by this server (" + unknown.getMessage() + ")");
         }
     }
 

@@ -65,14 +65,14 @@ record Trailer(long slot, long bodyBytes, List<Integer> blockCrcs) {
         long bodyBytes = tail.getLong();
         long blocks = bodyBytes < 0 ? -1 : (bodyBytes + BLOCK_BYTES - 1) / BLOCK_BYTES;
         if (blocks < 0 || bodyBytes + blocks * Integer.BYTES + TAIL_BYTES != size) {
-            throw new DamagedCheckpoint("its length is not what its end says");
+            throw new DamagedCheckpoint("its length does not match its trailer");
         }
         ByteBuffer whole = ByteBuffer.allocate(Math.toIntExact(size - bodyBytes));
         readFully(file, whole, bodyBytes);
         whole.flip();
         int expected = whole.getInt(whole.limit() - Integer.BYTES);
         if (Crc32c.of(whole.duplicate().limit(whole.limit() - Integer.BYTES)) != expected) {
-            throw new DamagedCheckpoint("the checksums at its end are damaged");
+            throw new DamagedCheckpoint("the checksums in its trailer are corrupt");
         }
         UnknownFormat.refuse("The checkpoint " + name, format, FORMAT);
         List<Integer> crcs = new ArrayList<>();

@@ -187,7 +187,7 @@ final class JournalReplay {
 
     private UnknownFormat unknown(SegmentHeader header, int offset, String why) {
         return new UnknownFormat("The journal " + path(header) + " has a record at offset " + offset
-                + " that this program cannot read (" + why + ")");
+                + " that this server cannot read (" + why + ")");
     }
 
     private void expectComplete(SegmentHeader header, SegmentScan scan, long successorsFirst) {

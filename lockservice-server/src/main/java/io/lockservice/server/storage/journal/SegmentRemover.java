@@ -73,7 +73,7 @@ public final class SegmentRemover {
                 file.force();
             }
         } catch (IOException failed) {
-            LOG.log(Level.DEBUG, "the space of a deleted segment is freed at once", failed);
+            LOG.log(Level.DEBUG, "the space of a deleted segment is freed immediately", failed);
         }
     }
 }

@@ -138,7 +138,8 @@ public final class Logins {
             throw new ErrorReply(
                     ErrorCode.INVALID_ACL,
                     Reason.UPGRADE,
-                    "a replica of the former version could not check an ACL of the scheme ip; upgrade all replicas, and run: lockctl upgrade finish");
+                    "a replica of the previous version could not check an ACL of the scheme ip; upgrade all replicas, and run:"
+                            + " lockctl upgrade finish");
         }
         return acl.attribute(ids);
     }

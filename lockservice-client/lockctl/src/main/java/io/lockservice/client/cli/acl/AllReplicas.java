@@ -61,7 +61,7 @@ final class AllReplicas {
             asked.put(
                     address,
                     ExitStatus.of(failure) == ExitStatus.UNREACHABLE
-                            ? "does not answer"
+                            ? "does not respond"
                             : "refuses: " + ExitStatus.message(failure));
         }
     }

@@ -90,7 +90,7 @@ public final class CheckCommand extends CellCommand {
                 .filter(key -> key.getValue().size() > 1)
                 .map(key -> key.getKey() + " differs between the replicas "
                         + key.getValue().values().stream().map(List::toString).collect(Collectors.joining(" and "))
-                        + ", so some accept a caller that others refuse; give all replicas the same")
+                        + ", so some accept a caller that others reject; give all replicas the same")
                 .toList();
     }
 

@@ -142,7 +142,7 @@ final class BackupDownload {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int next = in.read(); next != '\n'; next = in.read()) {
             if (next < 0 || line.size() >= LONGEST_LINE) {
-                throw new EOFException("its reply ended before the backup began");
+                throw new EOFException("its response ended before the backup began");
             }
             line.write(next);
         }

@@ -120,9 +120,9 @@ public final class CertsCommand implements Callable<Integer> {
         }
         List<Entry> entries = new ArrayList<>(files.withdraw(withdrawn));
         shell.console()
-                .note("copy " + files.withdrawn()
-                        + " to each replica, beside its authority.pem. The revocation takes effect there"
-                        + " within seconds");
+                .note(
+                        "copy " + files.withdrawn()
+                                + " to each replica, next to its authority.pem. The revocation takes effect there within seconds");
         if (!given.isEmpty()) {
             entries.addAll(files.add(given));
         }

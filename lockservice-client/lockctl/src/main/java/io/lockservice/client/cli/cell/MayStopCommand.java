@@ -76,7 +76,7 @@ public final class MayStopCommand extends CellCommand {
                     throw failure;
                 }
                 settledMs = nowMs(client) + settleMs;
-                said = sayOnce(said, "no replica answers");
+                said = sayOnce(said, "no replica responds");
                 continue;
             }
             if (nowMs(client) >= (risk.isEmpty() ? settledMs : endMs)) {

@@ -145,14 +145,14 @@ final class ReplicaViews {
         for (Map.Entry<Integer, Address> member : members.entrySet()) {
             Raw<CellApi.Cell> view = views.get(member.getKey());
             if (view != null && member.getKey().equals(view.value().leader())) {
-                return "no leader answered in time, but replica " + member.getKey() + " says that it leads. Try --cell "
-                        + member.getValue();
+                return "no leader responded in time, but replica " + member.getKey()
+                        + " reports that it is the leader. Try --cell " + member.getValue();
             }
         }
         Set<Integer> observers = observers();
         if (observers.containsAll(views.keySet())) {
-            return "only observers answer, and they reach no leader. The voters may still serve other clients."
-                    + " Start or reconnect them; until then, commands can read with --stale";
+            return "only observers respond, and they reach no leader. The voters may still serve other clients. Start or"
+                    + " reconnect them; until then, commands can read with --stale";
         }
         List<String> silent = members.keySet().stream()
                 .filter(id -> !views.containsKey(id) && !observers.contains(id))
@@ -161,12 +161,12 @@ final class ReplicaViews {
         if (silent.isEmpty()
                 && cellId.isEmpty()
                 && views.values().stream().allMatch(each -> each.value().revision() == 0)) {
-            return "the replicas that answer are empty. A new cell begins once every replica of its file runs, observers too."
-                    + " The log and /health/ready of a voter say for which it waits";
+            return "the replicas that respond are empty. A new cell starts once every replica in its configuration file is"
+                    + " running, including observers. The log and /health/ready of a voter say which replicas it is waiting for";
         }
         return silent.isEmpty()
                 ? "the cell has no leader, although all " + (observers.isEmpty() ? "replicas" : "voters")
-                        + " answer. Check the network between them, and read their logs"
+                        + " respond. Check the network between them, and read their logs"
                 : "the cell has no leader. Start or reconnect " + String.join(" and ", silent)
                         + "; until then, commands can read with --stale";
     }

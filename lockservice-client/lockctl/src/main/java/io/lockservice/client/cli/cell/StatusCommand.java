@@ -127,7 +127,7 @@ public final class StatusCommand extends CellCommand {
         return "replica " + observer.id() + ", slots behind: " + Objects.toString(observer.lagSlots(), "unknown")
                 + (observer.lastHeardMs() == null
                         ? ""
-                        : ", last heard " + Durations.text(observer.lastHeardMs()) + " ago");
+                        : ", last contact " + Durations.text(observer.lastHeardMs()) + " ago");
     }
 
     private void warn(String title, String problem) {

@@ -61,7 +61,7 @@ public final class TransferCommand extends CellCommand {
     private String whyNotMoved(int before, int now) {
         String advice = "; `lockctl status` shows which replicas are up to date";
         if (now == 0) {
-            return "no replica leads yet" + advice;
+            return "there is no leader yet" + advice;
         }
         return now == before
                 ? "replica " + before + " is still the leader" + advice

@@ -202,7 +202,7 @@ public final class RollbackCommand extends PastCommand {
                 progress.warn(
                         "stopped after " + (failure.outcomeUnknown() ? "at least " : "") + count + " of " + plan.count()
                                 + " changes; `" + again + "` does the rest, and `" + back
-                                + "` undoes them. Both also undo what others have changed there since, so look first with --dry-run");
+                                + "` undoes them. Both also undo later changes by others, so check with --dry-run first");
             }
             throw failure;
         }

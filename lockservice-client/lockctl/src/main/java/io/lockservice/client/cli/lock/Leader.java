@@ -102,7 +102,7 @@ final class Leader implements Campaign.Work {
             if (!hold.isUsable()) {
                 return;
             }
-            String ended = "the command ended with status " + status;
+            String ended = "the command exited with status " + status;
             if (status != 0 && !restartsInPlace) {
                 throw CommandFailure.refused("command-failed", ended);
             }

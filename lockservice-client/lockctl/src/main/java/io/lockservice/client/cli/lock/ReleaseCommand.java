@@ -82,7 +82,7 @@ public final class ReleaseCommand extends CellCommand {
         String lock = named(name);
         if (!force) {
             throw CommandFailure.usage(
-                    "this takes the lock away from a program that relies on it. Check the holder with `lockctl locks "
+                    "this revokes the lock from a client that relies on it. Check the holder with `lockctl locks "
                             + name
                             + "`, then add --force and its --token. For your own lock, give the HOLD from `lockctl acquire`");
         }
@@ -95,7 +95,7 @@ public final class ReleaseCommand extends CellCommand {
             if (Problems.isBadField(refusal, "token")) {
                 throw CommandFailure.refused(
                         "cell-too-old",
-                        "nothing was released: the replica runs an earlier version, which cannot check tokens; end the holder's"
+                        "nothing was released: the replica runs an earlier version, which cannot check tokens; close the holder's"
                                 + " session with `lockctl sessions SESSION --end`, or leave out --token");
             }
             throw refusal;
@@ -109,7 +109,7 @@ public final class ReleaseCommand extends CellCommand {
                     .line(
                             tokens.length == 0
                                     ? "the lock was not held"
-                                    : "the holder had expired; its lock-delay is over now");
+                                    : "the holder had expired; its lock-delay is now cancelled");
         }
         for (LockApi.Holder holder : forced.released()) {
             String who = holder.client().isEmpty() ? "a client without a name" : holder.client();

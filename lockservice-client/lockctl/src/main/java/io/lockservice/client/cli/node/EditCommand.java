@@ -89,7 +89,7 @@ public final class EditCommand extends CellCommand {
         if (status == 0 && isHasty) {
             console()
                     .note(
-                            "the editor ended at once. If its window is still open, let it wait, as in EDITOR='code --wait'. "
+                            "the editor exited immediately. If its window is still open, make it wait, as in EDITOR='code --wait'. "
                                     + whereTheTextIs(draft));
         } else {
             draft.delete();
@@ -132,9 +132,9 @@ public final class EditCommand extends CellCommand {
         return CommandFailure.refused(
                 ProblemCode.GENERATION_MISMATCH.label(),
                 now != null
-                        ? "somebody else has changed " + name + " meanwhile, so nothing was saved. Your text is in "
+                        ? "somebody else has changed " + name + " concurrently, so nothing was saved. Your text is in "
                                 + draft + "; add what `lockctl cat` shows, and save it with " + put(version(now), draft)
-                        : "somebody else has deleted " + name + " meanwhile, so nothing was saved. Your text is in "
+                        : "somebody else has deleted " + name + " concurrently, so nothing was saved. Your text is in "
                                 + draft + "; save it with " + put(null, draft));
     }
 
@@ -150,6 +150,7 @@ public final class EditCommand extends CellCommand {
     private static CommandFailure editorFailed(int status) {
         return CommandFailure.refused(
                 "not-saved",
-                "the editor ended with status " + status + ", so nothing was saved; VISUAL or EDITOR names the editor");
+                "the editor exited with status " + status
+                        + ", so nothing was saved; VISUAL or EDITOR names the editor");
     }
 }

@@ -193,7 +193,7 @@ public final class WatchCommand extends CellCommand {
             if (kind != Finality.UNANSWERED && kind != Finality.UNAUTHENTICATED) {
                 end.tryFail(failure);
             } else if (isStarted && !end.future().isComplete() && said.add(kind)) {
-                String why = kind == Finality.UNANSWERED ? "the connection ended" : ExitStatus.message(failure);
+                String why = kind == Finality.UNANSWERED ? "the connection was closed" : ExitStatus.message(failure);
                 console().note(why + "; continuing" + (position.isEmpty() ? "" : " after " + position));
             }
         }

@@ -40,7 +40,8 @@ final class Orphans {
         System.err.println("lockctl: lockctl was killed or has crashed, "
                 + (left.isEmpty()
                         ? "so its command was stopped"
-                        : "and KILL does not end the processes " + left + " of its command; end them as their user"));
+                        : "and KILL does not terminate the processes " + left
+                                + " of its command; terminate them as their user"));
     }
 
     /** Returns the number of a process with the time of its start, because another process may get that number later. */

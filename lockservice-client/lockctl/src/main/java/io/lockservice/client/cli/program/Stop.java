@@ -100,12 +100,10 @@ final class Stop {
                     + ", so its processes " + killed + " got KILL");
         }
         if (!haveEnded) {
-            notes.accept(
-                    "waiting for the processes "
-                            + processes.running().stream()
-                                    .map(ProcessHandle::pid)
-                                    .toList()
-                            + " of the command, which KILL does not end; if they belong to another user, end them as that user");
+            notes.accept("waiting for the processes "
+                    + processes.running().stream().map(ProcessHandle::pid).toList()
+                    + " of the command, which KILL does not terminate; if they belong to another user, terminate them as that"
+                    + " user");
             while (!kill(killed)) {
                 sleep(SLOW_POLL_INTERVAL_MS);
             }

@@ -228,7 +228,7 @@ public final class DrainCommand extends CellCommand {
         String undone = !now.drained()
                 ? " is not drained any more"
                 : " stays drained by its team" + (now.reason().isEmpty() ? "" : " (" + now.reason() + ")")
-                        + "; a second --undo ends that too";
+                        + "; a second --undo removes that too";
         String text = instance + (undo ? undone : " is drained until you add --undo");
         shell().print(
                         instance.json().put("drained", now.drained()),

@@ -112,7 +112,7 @@ final class HealthProbe {
         try {
             return outcome.get(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            return "no reply within " + timeoutMs + " ms";
+            return "no response within " + timeoutMs + " ms";
         } finally {
             outcome.cancel(false);
         }
@@ -170,7 +170,7 @@ final class HealthProbe {
         while (true) {
             Matcher line = STATUS.matcher(startOfLine(in));
             if (!line.lookingAt()) {
-                throw new IOException("the reply is not HTTP");
+                throw new IOException("the response is not HTTP");
             }
             int status = Integer.parseInt(line.group(1));
             String header;
@@ -189,7 +189,7 @@ final class HealthProbe {
         StringBuilder line = new StringBuilder();
         for (int next = in.read(); next != '\n'; next = in.read()) {
             if (next < 0) {
-                throw new EOFException("the connection ended without a whole reply");
+                throw new EOFException("the connection was closed without a complete response");
             } else if (next != '\r' && line.length() < KEPT_CHARS) {
                 line.append((char) next);
             }

@@ -147,7 +147,7 @@ final class RegisteredProgram implements AutoCloseable {
     /** The time counts from the answer of the cell, because callers learn of the status only then. */
     private void drain(Registration registered) {
         shell.console().note("draining for " + Durations.text(options.drainMs()) + ", then stopping the command");
-        Await.quietly("draining the program", registered.report(Health.draining("stopping")), shell.goodbyeMs());
+        Await.quietly("draining the instance", registered.report(Health.draining("stopping")), shell.goodbyeMs());
         try {
             boolean unused = ended.await(options.drainMs(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
@@ -160,7 +160,7 @@ final class RegisteredProgram implements AutoCloseable {
             over = true;
         }
         // If this fails, the cell deletes the entry when the lease ends.
-        Await.quietly("deregistering the program", registry.shutdown(), shell.goodbyeMs());
+        Await.quietly("deregistering the instance", registry.shutdown(), shell.goodbyeMs());
     }
 
     /** Reports problems with the registration to the user. */

@@ -137,8 +137,9 @@ public final class ResolveCommand extends CellCommand {
         boolean away = refusal != null || watched.ageMs() > AWAY_MS;
         if (away != isAway) {
             isAway = away;
-            String why = refusal == null ? "the cell has not answered for " + Durations.text(watched.ageMs()) : refusal;
-            console().note(away ? why + "; the list may be out of date" : "the cell answers again");
+            String why =
+                    refusal == null ? "the cell has not responded for " + Durations.text(watched.ageMs()) : refusal;
+            console().note(away ? why + "; the list may be out of date" : "the cell responds again");
         }
     }
 

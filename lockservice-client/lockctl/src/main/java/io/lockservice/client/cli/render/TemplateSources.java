@@ -110,7 +110,7 @@ final class TemplateSources {
             if (failure != null && ExitStatus.of(failure) == ExitStatus.REFUSED) {
                 notes.accept("keeping the last instances of " + name + ": " + ExitStatus.message(failure));
             } else if (service.ageMs() > AWAY_MS) {
-                notes.accept("keeping the last instances of " + name + ": the cell does not answer");
+                notes.accept("keeping the last instances of " + name + ": the cell does not respond");
             }
         });
         copies.values().forEach(copy -> copy.tell(notes));

@@ -102,11 +102,11 @@ public final class ExitStatus {
             return other.detail() + " (" + other.code() + ")";
         }
         if (failure instanceof NoLeaderException leaderless) {
-            return "the cell cannot serve requests now. `lockctl status` shows which replicas answer ("
+            return "the cell cannot serve requests now. `lockctl status` shows which replicas respond ("
                     + leaderless.code() + ", " + leaderless.detail() + ")";
         }
         if (failure instanceof OutcomeUnknownException unknown) {
-            return "no answer in time, and the request may have been executed. Check before you repeat it ("
+            return "no response in time, and the request may have been executed. Check before you repeat it ("
                     + RetryLog.lastAttempt(unknown) + ")";
         }
         if (failure instanceof LockServiceException refusal) {
@@ -137,7 +137,7 @@ public final class ExitStatus {
         return isSecurity
                 ? "there is no secure connection to the cell. Check --authority, --certificate and --key, and the addresses ("
                         + why + ")"
-                : "no replica of the cell answers at the given addresses. Give those of all replicas with --cell or"
+                : "no replica of the cell responds at the given addresses. Give those of all replicas with --cell or"
                         + " LOCKSERVICE_CELL, and check that the replicas run and are not frozen (" + why + ")";
     }
 

@@ -176,6 +176,6 @@ final class Batch {
         return CommandFailure.refused(
                 ProblemCode.GENERATION_MISMATCH.label(),
                 "somebody else has changed " + name
-                        + " or its directory meanwhile, and that change stays; see the differences with --dry-run");
+                        + " or its directory concurrently, and that change stays; see the differences with --dry-run");
     }
 }

@@ -131,7 +131,7 @@ final class CellTree {
     Tree asSource() {
         Tree tree = asTarget();
         if (!Tree.Entry.DIRECTORY.equals(tree.entries().get(Tree.TOP))) {
-            throw CommandFailure.refused(ProblemCode.NO_SUCH_NODE.label(), top + " was deleted meanwhile");
+            throw CommandFailure.refused(ProblemCode.NO_SUCH_NODE.label(), top + " was deleted concurrently");
         }
         for (String path : tree.specials().descendingKeySet()) {
             String next = tree.entries().higherKey(path + "/");

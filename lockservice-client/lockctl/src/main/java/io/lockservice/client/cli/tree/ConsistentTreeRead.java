@@ -72,14 +72,14 @@ final class ConsistentTreeRead {
     private long settle(long firstRevision) throws InterruptedException {
         long since = firstRevision;
         for (int round = 1; round <= MAX_ROUNDS; round++) {
-            progress.at("reading what has changed meanwhile", "round " + round);
+            progress.at("reading the concurrent changes", "round " + round);
             // A read of the tree waits until a large deletion in it is complete. A transaction does not.
             long whole = cell.call(NodeApi.listDescendants(tree.top(), false, "")
                             .limit(1)
                             .raw())
                     .revision();
             if (whole < since) {
-                throw CommandFailure.refused("not-copied", "the cell was created again meanwhile; try again");
+                throw CommandFailure.refused("not-copied", "the cell was recreated during the read; try again");
             }
             long revision = Math.max(whole, readTogether(List.copyOf(busy)));
             Map<String, Optional<Stat>> changed = changes(since, revision);
@@ -112,7 +112,7 @@ final class ConsistentTreeRead {
             waitedMs = through > reached ? 0 : waitedMs + CATCH_UP_MS;
             if (waitedMs > cell.shell().options().timeoutMs()) {
                 throw CommandFailure.unreachable(
-                        "the replica that answers is behind the others; try again, or name another one with --cell");
+                        "the replica that responds is behind the others; try again, or name another one with --cell");
             }
             reached = Math.max(reached, through);
         }

@@ -56,7 +56,7 @@ final class LocalDirectory {
         try (InputStream in = Files.newInputStream(file(path))) {
             byte[] content = in.readNBytes(Math.toIntExact(length));
             if (content.length != length || in.read() >= 0) {
-                throw new IOException("it has changed meanwhile; try again");
+                throw new IOException("it has changed concurrently; try again");
             }
             return content;
         } catch (IOException e) {

@@ -50,7 +50,7 @@ public final class TextDifference {
                 .replace("\t", "\\t")
                 .replace("\ufeff", "\\ufeff");
         boolean lacksEnd = content.length > 0 && !endsLine(content) && endsLine(other);
-        return (lacksEnd ? text + " (no line end)" : text).lines().toList();
+        return (lacksEnd ? text + " (no newline)" : text).lines().toList();
     }
 
     private static boolean endsLine(byte[] content) {

@@ -60,8 +60,8 @@ class HealthProbeTest {
             HTTP/1.1 301 Moved~Location: /~~                             | status 301, and a check follows no redirect
             HTTP/1.1 102 Wait~~HTTP/1.1 103 Hints~Link: a~~HTTP/1.1 204~~ | ''
             HTTP/1.1 100 Continue~~HTTP/1.1 503 No~~                     | status 503
-            HTTP/1.1 103 Hints~~                                         | the connection ended without a whole reply
-            SSH-2.0-secret~                                              | the reply is not HTTP
+            HTTP/1.1 103 Hints~~                                         | the connection was closed without a complete response
+            SSH-2.0-secret~                                              | the response is not HTTP
             """)
     void onlyAFinalStatusFrom200To299Passes(String reply, String problem) throws Exception {
         Future<String> found = probe("/", Map.of(), 60_000);
@@ -91,6 +91,6 @@ class HealthProbeTest {
                 }
             });
         }
-        assertEquals("no reply within 2000 ms", found.get());
+        assertEquals("no response within 2000 ms", found.get());
     }
 }

@@ -68,7 +68,7 @@ final class SettingsReader {
         }
         throw new SettingsException(
                 "the files " + names + " change faster than they can be read",
-                "Stop the program that keeps writing them");
+                "Stop the process that keeps writing them");
     }
 
     private Map<String, Version> readOnce(LockServiceClient client) throws InterruptedException {

@@ -57,7 +57,7 @@ final class SettingsRefresh {
                     .filter(name -> !Objects.equals(
                             files.get(name), settings.accepted().files().get(name)))
                     .toList();
-            String refused = "The application refuses the change of " + changed + " and keeps its settings: ";
+            String refused = "The application rejects the change of " + changed + " and keeps its settings: ";
             try {
                 if (!files.equals(seen)) {
                     seen = files;

@@ -155,7 +155,7 @@ final class RoleEndpoints {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "the leader of " + role + " hands over, but its endpoints still handle messages on " + open.keySet()
-                            + "; let them end at an interrupt, or raise spring.lifecycle.timeout-per-shutdown-phase");
+                            + "; make them return when interrupted, or raise spring.lifecycle.timeout-per-shutdown-phase");
         }
     }
 

@@ -121,8 +121,8 @@ public final class RunningTasks {
                 LOG.log(
                         isOverdue ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
                         "tasks of " + busy
-                                + " still run, so the application lets the leases of its locks and its leadership run out;"
-                                + " end them at ContextClosedEvent, or raise " + TIMEOUT);
+                                + " still run, so the application lets the leases of its locks and its leadership expire; stop them at"
+                                + " ContextClosedEvent, or raise " + TIMEOUT);
                 isOverdue = true;
                 return;
             }

@@ -108,7 +108,7 @@ public final class CheckpointDownload {
             }
             reply.send(stored, fileName).onComplete(sent -> {
                 if (sent.failed() && exchange.isOver()) {
-                    LOG.log(Level.INFO, "the download of {0} has ended early: {1}", stored.file(), sent.cause());
+                    LOG.log(Level.INFO, "the download of {0} was interrupted: {1}", stored.file(), sent.cause());
                 } else if (sent.failed()) {
                     LOG.log(Level.WARNING, "could not send {0} as a backup: {1}", stored.file(), sent.cause());
                     reply.fail(new Problem(

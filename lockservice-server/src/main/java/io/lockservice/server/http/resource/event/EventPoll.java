@@ -123,7 +123,8 @@ final class EventPoll {
         return new Problem(
                 ProblemCode.COMPACTED,
                 "the events of revision " + revision
-                        + " do not fit into one reply; read the current state, and continue from the revision of that answer, or use a stream",
+                        + " do not fit into one response; read the current state, and continue from the revision of that response,"
+                        + " or use a stream",
                 new Problem.Compacted(revision));
     }
 

@@ -232,7 +232,7 @@ public final class RollbackResource {
         return new Problem(
                 ProblemCode.GENERATION_MISMATCH,
                 quotedName
-                        + " was changed during the rollback, so this request did nothing; look at its history, then try again");
+                        + " was changed during the rollback, so this request did nothing; check its history, then try again");
     }
 
     private void send(

@@ -92,7 +92,7 @@ public final class DiscoveryResource {
         warn(
                 principal,
                 reply.cut(),
-                "a reply may have " + ReplySize.MOST_BYTES
+                "a response may have " + ReplySize.MOST_BYTES
                         + " bytes; select fewer with names or tag, or register less metadata");
         warn(
                 principal,
@@ -108,7 +108,7 @@ public final class DiscoveryResource {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "{0}",
-                    "the discovery reply for '" + principal + "' lacks instances of " + services.size()
+                    "the discovery response for '" + principal + "' lacks instances of " + services.size()
                             + " services, such as "
                             + services.stream()
                                     .limit(MAX_NAMES_IN_LOG)

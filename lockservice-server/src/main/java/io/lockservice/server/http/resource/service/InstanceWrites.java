@@ -53,7 +53,10 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
                     requireStatuses(ofCell);
                 }
                 if (check != null && (check.kind().isGrpc() || !given.headers().isEmpty())) {
-                    require(ofCell, Feature.CHECK_DETAILS, "a replica of the former version could not run this check");
+                    require(
+                            ofCell,
+                            Feature.CHECK_DETAILS,
+                            "a replica of the previous version could not run this check");
                 }
                 if (leaseMs > 0) {
                     keep(exchange, name, given, leaseMs);
@@ -228,7 +231,7 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
         require(
                 ofCell,
                 Feature.STATUSES,
-                "a replica of the former version would still hand out an instance that is not up");
+                "a replica of the previous version would still return an instance that is not up");
     }
 
     private static void require(Answer ofCell, Feature feature, String because) {

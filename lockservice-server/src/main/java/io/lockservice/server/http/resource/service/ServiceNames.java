@@ -31,7 +31,7 @@ record ServiceNames(ServiceView view, List<Name> named) {
                         .distinct()
                         .toList();
         if (wanted.size() > MAX_NAMES) {
-            throw Replies.badField("names", "at most " + MAX_NAMES + " services at once");
+            throw Replies.badField("names", "at most " + MAX_NAMES + " services in one request");
         }
         wanted.forEach(Name::checkComponent);
         return new ServiceNames(view, wanted.stream().map(view.root()::child).toList());
