@@ -41,7 +41,8 @@ class DevelopPathIT {
                 directory.resolve("LateWrite.java"),
                 DocumentSnippets.program(USING.resolve("fencing.md"), "LateWrite"));
         Path log = directory.resolve("output");
-        try (LockServiceCell cell = LockServiceCell.builder().replicas(3).start()) {
+        try (LockServiceCell cell =
+                LockServiceCell.builder().name("local").replicas(3).start()) {
             String script = REPLICA.matcher(commands(pages))
                     .replaceAll(replica -> cell.urls()[Integer.parseInt(replica.group(1)) - 1])
                     .replace("lockservice-client/target/", ReferencePage.ROOT + "/lockservice-client/target/");
