@@ -114,7 +114,7 @@ final class AclRulesTest {
                     ProblemCode.NOT_A_DIRECTORY,
                     teams.ask(OPERATOR, new Request.SetAclRule(new NamedAcls(name(below), A, A, A))));
         }
-        for (int i = 0; i < AclRules.MOST; i++) {
+        for (int i = 0; i < AclRules.MAX; i++) {
             teams.rule(i + "-*", A, A, A);
         }
         assertFailed(

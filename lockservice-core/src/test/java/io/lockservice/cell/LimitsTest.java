@@ -75,7 +75,7 @@ final class LimitsTest {
                 2L));
         // These affect only reads and the count of the heap.
         known.put("CommandFailed.serialVersionUID", 1L);
-        known.put("EntryPoints.MOST", 1_000L);
+        known.put("EntryPoints.MAX", 1_000L);
         known.putAll(Map.of("HistoryReads.MAX_EXAMINED", 5_000L, "RollbackPlanner.MAX_NAMES", 50_000L));
         known.putAll(Map.of("RollbackPlanner.MAX_LISTED", 1_000L, "RollbackPlanner.MAX_IN_A_TRANSACTION", 500L));
         known.put("SessionContents.MAX_BYTES_PER_CHAR", 6L);
@@ -88,7 +88,7 @@ final class LimitsTest {
         known.putAll(Map.of("UnnotedChunks.MIN_SIZE", 100L, "UnnotedChunks.LONGEST_MS", 30_000L));
         known.put("UnnotedChunks.MAX_REVISIONS_BETWEEN", 100L);
         // These count only with the history's notes.
-        known.putAll(Map.of("ClockDoubts.MOST", 32L, "ClockDoubts.MAX_EXAMINED", 10_000L));
+        known.putAll(Map.of("ClockDoubts.MAX", 32L, "ClockDoubts.MAX_EXAMINED", 10_000L));
         known.putAll(Map.of("ClockDoubts.OPEN", Long.MAX_VALUE, "ClockDoubts.TOLERANCE_MS", 1_000L));
         known.put("History.MAX_LATER_ACLS", 8L);
         // This one counts only for long names and attributes.
@@ -96,11 +96,11 @@ final class LimitsTest {
         // These count only once the history has begun.
         known.putAll(Map.of("History.DEFAULT_VERSIONS", 20L, "History.HEAP_SHARE", 8L));
         known.put("History.MAX_DROPPED", 10_000L);
-        known.putAll(Map.of("HistoryRules.MOST", 2_000L, "PastVersion.FIXED_BYTES", 450L));
+        known.putAll(Map.of("HistoryRules.MAX", 2_000L, "PastVersion.FIXED_BYTES", 450L));
         // This one counts only in the files view.
         known.put("FilesView.MAX_SEARCHED", 32L);
         // This one counts only with strict ACLs.
-        known.put("AclRules.MOST", 2_000L);
+        known.put("AclRules.MAX", 2_000L);
         // These constants affect how data is stored or read, not the data itself.
         known.putAll(Map.of(
                 "EventLog.BLOCK",

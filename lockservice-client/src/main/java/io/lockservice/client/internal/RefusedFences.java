@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 
 /** The latest sequencers with which a call of this client was refused. The program knows that their locks are lost. Thread-safe. */
 public final class RefusedFences {
-    private static final int MOST = 4_096;
+    private static final int MAX = 4_096;
 
     private final Map<String, Long> refusedNanos = new LinkedHashMap<>();
     private final LongSupplier clock;
@@ -37,7 +37,7 @@ public final class RefusedFences {
 
     /** Notes a refusal. */
     public synchronized void add(String sequencer) {
-        if (refusedNanos.put(sequencer, clock.getAsLong()) == null && refusedNanos.size() > MOST) {
+        if (refusedNanos.put(sequencer, clock.getAsLong()) == null && refusedNanos.size() > MAX) {
             refusedNanos.remove(refusedNanos.keySet().iterator().next());
         }
     }

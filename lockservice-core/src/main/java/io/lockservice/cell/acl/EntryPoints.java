@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  */
 public record EntryPoints(State state, Rights rights) {
     /** The maximum number of nodes that one answer examines. */
-    private static final int MOST = 1_000;
+    private static final int MAX = 1_000;
 
     /** In name order. */
     public List<Name> of(String principal) {
@@ -24,7 +24,7 @@ public record EntryPoints(State state, Rights rights) {
                 // The many nodes of one prefix must not crowd out a team's directory.
                 .sorted(Comparator.comparing(NameRange::isPrefix))
                 .flatMap(this::nodesOf)
-                .limit(MOST);
+                .limit(MAX);
         return Stream.concat(Stream.of(state.namespace().root()), ruled)
                 .filter(name -> state.namespace().find(name) != null && rights.maySee(name, principal))
                 .distinct()

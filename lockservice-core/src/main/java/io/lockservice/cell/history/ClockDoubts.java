@@ -14,7 +14,7 @@ public final class ClockDoubts implements Table {
     public static final long TOLERANCE_MS = 1_000;
 
     /** Beyond this number, the two oldest periods become one. */
-    private static final int MOST = 32;
+    private static final int MAX = 32;
 
     private static final int MAX_EXAMINED = 10_000;
     private static final long OPEN = Long.MAX_VALUE;
@@ -92,7 +92,7 @@ public final class ClockDoubts implements Table {
     /** Adds the newest period. */
     public void add(Doubt doubt) {
         doubts.add(doubt);
-        if (doubts.size() > MOST) {
+        if (doubts.size() > MAX) {
             Doubt oldest = doubts.remove(0);
             doubts.set(0, oldest.with(doubts.get(0)));
         }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Which names keep a history, and how much. A rule stays if its directory is deleted, because that is when it is needed most. */
 public final class HistoryRules implements Table {
     /** The maximum number of rules. All of them fit into one reply, even with the longest names. */
-    public static final int MOST = 2_000;
+    public static final int MAX = 2_000;
 
     private final TreeMap<Name, HistoryRule> rules = new TreeMap<>();
     private boolean hasBegun;

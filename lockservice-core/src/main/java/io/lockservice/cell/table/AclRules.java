@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AclRules implements Table {
     /** The maximum number of rules. All of them fit into one reply, even with the longest names. */
-    public static final int MOST = 2_000;
+    public static final int MAX = 2_000;
 
     private final TreeMap<Name, Acl> rules = new TreeMap<>();
 
@@ -66,7 +66,7 @@ public final class AclRules implements Table {
 
     /** Whether there is a rule of this name, or room for one. */
     public boolean hasRoomFor(Name rule) {
-        return rules.size() < MOST || rules.containsKey(rule);
+        return rules.size() < MAX || rules.containsKey(rule);
     }
 
     public boolean isEmpty() {

@@ -145,7 +145,7 @@ final class AclWrites {
             return Problem.needsStrictAcls();
         } else if (!state.rules().hasRoomFor(rule)) {
             return Problem.badField(
-                    "name", "a cell has at most " + AclRules.MOST + " rules; remove one, or use a prefix");
+                    "name", "a cell has at most " + AclRules.MAX + " rules; remove one, or use a prefix");
         }
         return home == null || NameRange.isPrefix(rule) ? state.whyNoParents(rule, true) : null;
     }

@@ -47,10 +47,10 @@ final class HistoryWrites {
                     "versions", "a file keeps at most " + HistoryRule.MAX_VERSIONS + " versions; give fewer");
         } else if (history.rules().has(name)) {
             return null;
-        } else if (history.rules().size() >= HistoryRules.MOST) {
+        } else if (history.rules().size() >= HistoryRules.MAX) {
             return Problem.badField(
                     "name",
-                    "a cell has at most " + HistoryRules.MOST
+                    "a cell has at most " + HistoryRules.MAX
                             + " history rules; remove one, or set the rule for a directory above");
         }
         return state.namespace().find(name) == null ? Problem.noSuchNode(name) : null;

@@ -22,7 +22,7 @@ final class Strangers {
     /** Long enough for a few scrapes of the metrics. */
     static final long FORGOTTEN_AFTER_MS = 120_000;
 
-    static final int MOST = 16;
+    static final int MAX = 16;
 
     private static final int LONGEST_HOST = 255;
     private static final Logger LOG = System.getLogger(Strangers.class.getName());
@@ -41,7 +41,7 @@ final class Strangers {
     synchronized void refused(Sender sender, BootstrapMessage.@Nullable Here here, CellId own, long nowMs) {
         forgetOld(nowMs);
         Seen before = seen.get(sender);
-        if (before == null && seen.size() >= MOST) {
+        if (before == null && seen.size() >= MAX) {
             return;
         }
         String address = before == null ? "unknown" : before.stranger().address();

@@ -7,10 +7,10 @@ import java.util.function.LongSupplier;
 
 /**
  * Keeps a failure that repeats itself from flooding the log. Within ten minutes each line is logged only once, and at most
- * {@value #MOST} different lines are. Any thread.
+ * {@value #MAX} different lines are. Any thread.
  */
 public final class ThrottledLog {
-    static final int MOST = 20;
+    static final int MAX = 20;
     static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final LongSupplier clock;
@@ -34,6 +34,6 @@ public final class ThrottledLog {
             startNanos = now;
             logged.clear();
         }
-        return logged.size() < MOST && logged.add(line);
+        return logged.size() < MAX && logged.add(line);
     }
 }

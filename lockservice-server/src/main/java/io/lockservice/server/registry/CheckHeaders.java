@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record CheckHeaders(String target, Map<String, String> values) {
     /** The most headers of a check. */
-    public static final int MOST = 16;
+    public static final int MAX = 16;
 
     /** The longest name, in characters. */
     public static final int MAX_NAME_CHARS = 64;
@@ -53,7 +53,7 @@ public record CheckHeaders(String target, Map<String, String> values) {
         Map<String, String> values = new LinkedHashMap<>();
         json.path("headers").properties().stream()
                 .filter(each -> problem(each.getKey(), each.getValue().asText()) == null)
-                .limit(MOST)
+                .limit(MAX)
                 .forEach(each -> values.put(each.getKey(), each.getValue().asText()));
         return new CheckHeaders(json.path("target").asText(), Collections.unmodifiableMap(values));
     }

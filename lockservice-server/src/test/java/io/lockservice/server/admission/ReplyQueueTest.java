@@ -17,10 +17,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ReplyQueueTest {
-    private static final int MOST = 4 << 20;
+    private static final int MAX = 4 << 20;
 
     private final List<Tenant> reported = new ArrayList<>();
-    private final FairLimiter room = new FairLimiter(MOST);
+    private final FairLimiter room = new FairLimiter(MAX);
     private final ReplyQueue queue = new ReplyQueue(room, reported::add);
     private final List<String> cutOff = new ArrayList<>();
     private final List<String> served = new ArrayList<>();
@@ -72,22 +72,22 @@ final class ReplyQueueTest {
 
     @Test
     void aFullRoomTakesOnlySmallRepliesUntilSomethingIsSent() {
-        ReplyQueue.Reader reader = behind("a", MOST / 2);
-        behind("b", MOST / 2);
+        ReplyQueue.Reader reader = behind("a", MAX / 2);
+        behind("b", MAX / 2);
         ask("gone", SMALL_BYTES).release();
         ask("large", SMALL_BYTES);
         assertFalse(ask("small", SMALL_BYTES - 1).isWaiting());
         runTurns();
         assertEquals(List.of(), served);
 
-        reader.sent(MOST / 2);
+        reader.sent(MAX / 2);
         runTurns();
         assertEquals(List.of("large"), served);
     }
 
     @Test
     void aPrincipalThatDoesNotReadLeavesRoomForOthers() {
-        behind("slow", MOST * 8 / 9);
+        behind("slow", MAX * 8 / 9);
         ReplyQueue.Claim more = ask("slow", SMALL_BYTES);
         assertTrue(hasRoom("other", SMALL_BYTES));
         assertTrue(more.isWaiting());
@@ -95,17 +95,17 @@ final class ReplyQueueTest {
 
     @Test
     void oneReplyOfAnySizeFitsAndLeavesRoomForOtherTenants() {
-        assertTrue(hasRoom("large", 10 * MOST));
-        ReplyQueue.Reader reader = behind("large", 10 * MOST);
+        assertTrue(hasRoom("large", 10 * MAX));
+        ReplyQueue.Reader reader = behind("large", 10 * MAX);
 
         assertFalse(hasRoom("large", SMALL_BYTES));
-        assertFalse(hasRoom("other", 10 * MOST));
-        assertTrue(hasRoom("other", MOST / 3));
-        behind("other", MOST / 3).gone();
+        assertFalse(hasRoom("other", 10 * MAX));
+        assertTrue(hasRoom("other", MAX / 3));
+        behind("other", MAX / 3).gone();
         assertEquals(List.of(), cutOff);
 
-        reader.sent(10 * MOST);
-        assertTrue(hasRoom("other", 10 * MOST));
+        reader.sent(10 * MAX);
+        assertTrue(hasRoom("other", 10 * MAX));
     }
 
     @Test
@@ -132,15 +132,15 @@ final class ReplyQueueTest {
 
     @Test
     void onlyAStalledClientIsCutOffAndTheNewestGetsItsRoom() {
-        ReplyQueue.Reader slow = behind("slow", MOST / 2);
-        behind("deaf", MOST / 2);
-        ReplyQueue.Claim early = ask("early", MOST / 2);
-        ask("newest", MOST / 2);
+        ReplyQueue.Reader slow = behind("slow", MAX / 2);
+        behind("deaf", MAX / 2);
+        ReplyQueue.Claim early = ask("early", MAX / 2);
+        ask("newest", MAX / 2);
         tick(STALL_TICKS);
         assertEquals(List.of(), cutOff);
 
         early.release();
-        assertFalse(early.take(MOST / 2));
+        assertFalse(early.take(MAX / 2));
         slow.sent(0);
         tick(1);
         assertEquals(List.of("deaf"), cutOff);
@@ -149,45 +149,45 @@ final class ReplyQueueTest {
 
     @Test
     void aPrincipalThatHasFilledItsShareDisconnectsNoModestOne() {
-        behind("modest", MOST / 16);
-        behind("greedy", MOST / 2);
-        ask("greedy", MOST / 2);
+        behind("modest", MAX / 16);
+        behind("greedy", MAX / 2);
+        ask("greedy", MAX / 2);
         tick(STALL_TICKS + 1);
         assertEquals(List.of("greedy"), cutOff);
     }
 
     @Test
     void roomThatIsNotUsedGoesToOthers() {
-        ReplyQueue.Claim late = ask("late", MOST);
-        ask("next", MOST);
+        ReplyQueue.Claim late = ask("late", MAX);
+        ask("next", MAX);
         tick(STALL_TICKS + 1);
         assertEquals(List.of("next"), served);
         assertEquals(List.of(), cutOff);
-        assertFalse(late.take(MOST));
+        assertFalse(late.take(MAX));
     }
 
     @Test
     void aReplyThatIsFarLongerThanItsEstimateWaitsAgain() {
-        behind("a", MOST);
-        ReplyQueue.Claim claim = ask("b", MOST / 6);
-        assertTrue(claim.take(MOST / 6 + 1));
-        assertFalse(claim.take(MOST));
-        assertEquals(MOST / 2, room.used());
+        behind("a", MAX);
+        ReplyQueue.Claim claim = ask("b", MAX / 6);
+        assertTrue(claim.take(MAX / 6 + 1));
+        assertFalse(claim.take(MAX));
+        assertEquals(MAX / 2, room.used());
     }
 
     @Test
     void repliesThatCannotWaitCutOffTheClientThatHasBeenBehindForLongest() {
         ReplyQueue.Reader quick = behind("quick", 1);
-        ReplyQueue.Reader slow = behind("slow", MOST);
+        ReplyQueue.Reader slow = behind("slow", MAX);
         quick.sent(1);
-        quick.waits(MOST);
+        quick.waits(MAX);
         assertEquals(List.of(), cutOff);
 
-        behind("new", MOST).gone();
-        slow.sent(MOST);
+        behind("new", MAX).gone();
+        slow.sent(MAX);
 
         assertEquals(List.of("slow"), cutOff);
         assertEquals(List.of(new Tenant(Tenant.Kind.PRINCIPAL, "slow")), reported);
-        assertEquals(MOST, room.used(), "its bytes are given back once");
+        assertEquals(MAX, room.used(), "its bytes are given back once");
     }
 }

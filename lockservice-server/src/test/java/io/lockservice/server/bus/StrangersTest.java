@@ -43,6 +43,6 @@ final class StrangersTest {
             strangers.refused(new Sender(1, i, new CellId(i)), HERE, OWN, 0);
         }
 
-        assertEquals(Strangers.MOST, strangers.named(0).size());
+        assertEquals(Strangers.MAX, strangers.named(0).size());
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Section 4 of the contract: transactions. */
 final class TransactionContractTest extends ContractTest {
-    private static final int MOST = 128;
+    private static final int MAX = 128;
 
     private static JsonObject op(String op, String component) {
         return new JsonObject().put("op", op).put("name", "/ls/local/" + component);
@@ -337,7 +337,7 @@ final class TransactionContractTest extends ContractTest {
         List<JsonObject> guards = Collections.nCopies(40, on(file).put("exists", true));
         List<JsonObject> then = Collections.nCopies(44, op("read", file));
         List<JsonObject> otherwise = Collections.nCopies(44, op("delete", file));
-        assertEquals(MOST, guards.size() + then.size() + otherwise.size());
+        assertEquals(MAX, guards.size() + then.size() + otherwise.size());
         assertEquals(
                 44,
                 done(transact(guards, then, otherwise)).getJsonArray("results").size());
@@ -346,13 +346,13 @@ final class TransactionContractTest extends ContractTest {
                 transact(guards, then, Collections.nCopies(45, op("delete", file)))
                         .outcome());
         assertEquals(
-                MOST,
-                done(transact(List.of(), Collections.nCopies(MOST, op("read", file)), List.of()))
+                MAX,
+                done(transact(List.of(), Collections.nCopies(MAX, op("read", file)), List.of()))
                         .getJsonArray("results")
                         .size());
         assertEquals(
                 "400 bad-request then",
-                transact(List.of(), Collections.nCopies(MOST + 1, op("read", file)), List.of())
+                transact(List.of(), Collections.nCopies(MAX + 1, op("read", file)), List.of())
                         .outcome());
         assertEquals(200, get(file(file)).status());
     }

@@ -23,7 +23,7 @@ final class ThrottledLogTest {
 
     @Test
     void manyDifferentLinesAreNotAllLogged() {
-        for (int line = 0; line < ThrottledLog.MOST; line++) {
+        for (int line = 0; line < ThrottledLog.MAX; line++) {
             assertTrue(lines.isDue("line " + line));
         }
         assertFalse(lines.isDue("another"));

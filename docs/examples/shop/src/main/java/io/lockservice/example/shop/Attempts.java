@@ -6,7 +6,7 @@ import java.util.function.IntFunction;
 /** Tries a few instances, one after the other. More attempts would add load to services that are already slow. */
 final class Attempts {
     /** Maximum number of instances to try for one call. */
-    static final int MOST = 3;
+    static final int MAX = 3;
 
     private static final System.Logger LOG = System.getLogger(Attempts.class.getName());
 

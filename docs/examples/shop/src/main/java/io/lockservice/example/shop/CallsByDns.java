@@ -39,7 +39,7 @@ final class CallsByDns implements Calls {
     @Override
     public Future<Answer> get(String service, String uri) {
         return find(service)
-                .compose(found -> Attempts.of(Math.min(Attempts.MOST, found.size()), service, number -> {
+                .compose(found -> Attempts.of(Math.min(Attempts.MAX, found.size()), service, number -> {
                     HostAndPort at = found.get(number);
                     return Answer.get(
                             http,

@@ -34,7 +34,7 @@ final class CallsByName implements Calls {
         // The instances can change between attempts, so their number does not limit the attempts.
         return registry.resolve(service)
                 .compose(known -> Attempts.of(
-                        known.instances().isEmpty() ? 0 : Attempts.MOST,
+                        known.instances().isEmpty() ? 0 : Attempts.MAX,
                         service,
                         number -> Answer.get(http, to(service, uri, turn + number))));
     }

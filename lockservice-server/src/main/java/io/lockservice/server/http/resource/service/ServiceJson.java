@@ -116,7 +116,7 @@ final class ServiceJson {
 
     private static void readHeaders(JsonFields check, Kind kind, Map<String, String> into) {
         Set<String> seen = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-        check.texts("headers", CheckHeaders.MOST, CheckHeaders.MAX_NAME_CHARS, CheckHeaders.MAX_VALUE_CHARS)
+        check.texts("headers", CheckHeaders.MAX, CheckHeaders.MAX_NAME_CHARS, CheckHeaders.MAX_VALUE_CHARS)
                 .forEach((name, given) -> {
                     // A token that was read from a file often ends with a line break.
                     String value = given.strip();
