@@ -4,44 +4,45 @@ info:
   version: '1'
   summary: A distributed lock and name service.
   description: |
-    Any replica answers any request. The examples work in the order in which they appear here, with the ids from your replies.
+    Any replica can serve any request. The examples work in the order in which they appear here, with the ids from your responses.
 
-    - **Names** are `/ls/<cell>/<component>/...`, where `local` stands for the cell that answers. In a path a whole name is one
-      parameter, with each slash as `%2F`: generated clients do that. `/v1/locks/ls/local/app/leader` means the same.
-      `.`, `..`, `//` and a final slash are refused, and so is `%2F` for only some of the slashes.
-    - **Nothing is silently ignored**: unknown or repeated parameters and fields are refused. `null` counts as a missing field
-      or a missing JSON body. Numbers and booleans may be in quotes. A JSON body needs `application/json` or no type.
-    - **A missing boolean parameter** is false.
-    - **Every refusal** is a `Problem`. Decide by its `code`.
+    - **Names** are `/ls/<cell>/<component>/...`, where `local` refers to the cell that handles the request. In a path, the entire name is
+      one parameter, with each slash encoded as `%2F`, as generated clients do. `/v1/locks/ls/local/app/leader` is equivalent.
+      `.`, `..`, `//` and a trailing slash are rejected, and so is a name in which only some of the slashes are encoded as `%2F`.
+    - **Nothing is silently ignored**: unknown or repeated parameters and fields are rejected. `null` counts as a missing field
+      or a missing JSON body. Numbers and booleans may be quoted. A JSON body must have the content type `application/json`, or none.
+    - **An omitted boolean parameter** is false.
+    - **Every error response** is a `Problem`. Use its `code` to decide how to handle it.
     - **`HEAD`** works wherever `GET` does, except for events and channels. `OPTIONS` lists the methods.
-    - **The id of the cell**: any request can have the header `Lockservice-Cell-Id` of an earlier reply. Another cell refuses it with
-      `wrong-cell-id`, before it looks at the credentials. A replica that is not ready and knows no id answers `no-leader` at once.
-    - **Tracing**: any request can have the header `traceparent` of W3C Trace Context. Problems then have its `traceId`.
-      A replica logs a traced request that ends with status 500 or more, or takes a second longer than its `waitMs`. An invalid
+    - **Cell id**: any request can include the `Lockservice-Cell-Id` header of an earlier response. A different cell rejects the request
+      with `wrong-cell-id` before it checks the credentials. A replica that is not ready and does not know its cell id responds with
+      `no-leader` immediately.
+    - **Tracing**: any request can include the W3C Trace Context header `traceparent`. Problems then include its `traceId`.
+      A replica logs a traced request that fails with status 500 or higher, or takes a second longer than its `waitMs`. An invalid
       `traceparent` is ignored.
-    - **Waits** over HTTP end after 40 s, or after two thirds of a shorter timeout that Envoy announces. If the credentials
-      become invalid, a lock request leaves the queue, a stream gets the problem as its last event, and a download is cut off.
-    - **Streams** have a comment every 15 s. Without a leader, a new stream ends empty with status `200`, because a browser's
-      `EventSource` gives up after any other status.
-    - **Large replies** to reads wait for memory until the request's timeout, and then become `503 overloaded`. While others wait, a
-      client that takes nothing of its replies for 2 s is disconnected.
-    - **Browsers**: a write whose `Origin` does not match its `Host` gets `403`.
-    - **Limits**: the request line has at most 64 KiB, and all headers 16 KiB. A connection is closed if a body or its first request takes
-      over 30 s, or if it is idle for 150 s. A late body gets `503 overloaded`, also on a channel.
-    - Fields that end in `Ms` are milliseconds.
+    - **Waits** over HTTP are limited to 40 s, or to two thirds of a shorter timeout that Envoy announces. If the credentials
+      become invalid, a lock request leaves the queue, a stream receives the problem as its last event, and a download is aborted.
+    - **Streams** send a comment every 15 s. Without a leader, a new stream closes with status `200` and no events, because a browser's
+      `EventSource` stops reconnecting after any other status.
+    - **Large responses** to reads wait for memory until the request's timeout, and then fail with `503 overloaded`. While other responses
+      are waiting, a client that has not read from its socket for 2 s is disconnected.
+    - **Browsers**: a write whose `Origin` does not match its `Host` is rejected with `403`.
+    - **Limits**: the request line is limited to 64 KiB, and the headers to 16 KiB in total. A connection is closed if a body or its first
+      request takes over 30 s to arrive, or if it is idle for 150 s. A late body gets `503 overloaded`, including on a channel.
+    - Fields that end in `Ms` are in milliseconds.
   license:
     name: Apache-2.0
     identifier: Apache-2.0
 servers:
   - url: /
-    description: the replica that sent this description
+    description: the replica that served this document
 security:
   - {}
   - bearer: []
   - certificate: []
 tags:
   - name: sessions
-    description: Locks and ephemeral nodes belong to a session, which ends if it is not kept alive.
+    description: Locks and ephemeral nodes belong to a session, which expires if it is not kept alive.
   - name: locks
     description: A lock has one holder, or several that share it.
   - name: files
@@ -51,19 +52,19 @@ tags:
   - name: handles
     description: A handle is a node that a session has opened.
   - name: transactions
-    description: Several operations in one step.
+    description: Several operations, executed atomically.
   - name: history
-    description: The earlier versions of files, and the way back to them.
+    description: Earlier versions of files, and rollbacks to those versions.
   - name: events
     description: Changes, as they happen.
   - name: services
-    description: Programs register their addresses, and others find them by name.
+    description: Applications register their addresses, and other applications discover them by name.
   - name: cell
     description: >-
-      The replicas, and who leads. You can safely repeat each request that changes the members or the leader. A change of members waits up
-      to a second for the previous one.
+      The replicas and their leader. You can safely retry any request that changes the membership or the leader. A membership change waits
+      up to a second for the previous change to complete.
   - name: replica
-    description: What monitoring asks a single replica, and explanations for people.
+    description: Monitoring endpoints of a single replica, and human-readable documentation.
 
 paths:
   /v1/sessions:
@@ -77,8 +78,8 @@ paths:
         - name: Lockservice-Host
           in: header
           description: >-
-            the name of the client's machine, which the session and its locks show. Nobody verifies it. The Java client and `lockctl` send
-            it, and ZooKeeper's clients do not
+            the host name of the client, which is shown with the session and its locks. It is not verified. The Java client and `lockctl`
+            send it, but ZooKeeper clients do not
           schema: {type: string, minLength: 1, maxLength: 64}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
@@ -145,12 +146,12 @@ paths:
       tags: [sessions]
       summary: Show what a session holds and waits for
       description: >-
-        Without `limit` and `after`, the reply has all that the session has. If that exceeds 4 MiB, the reply is the first page instead,
-        or `413` for a request with `Lockservice-Timeout-Ms`. Pages have one list after the other.
+        Without `limit` and `after`, the response contains all of the session's entries. If they exceed 4 MiB, the response is the first
+        page instead, or `413` for a request with `Lockservice-Timeout-Ms`. Pages return the lists one after the other.
       parameters:
         - name: limit
           in: query
-          description: the most entries of the four lists together
+          description: the maximum total number of entries in the four lists
           schema: {type: integer, minimum: 1, maximum: 1000}
         - $ref: '#/components/parameters/After'
         - $ref: '#/components/parameters/Consistency'
@@ -169,12 +170,12 @@ paths:
     delete:
       operationId: closeSession
       tags: [sessions]
-      summary: End a session
-      description: Its locks are released, and its ephemeral nodes deleted.
+      summary: Close a session
+      description: The session's locks are released, and its ephemeral nodes are deleted.
       parameters:
         - name: afterMs
           in: query
-          description: ends the session after this time instead of now
+          description: closes the session after this delay instead of immediately
           schema: {type: integer, format: int64, minimum: 0, maximum: 86400000}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
@@ -192,8 +193,8 @@ paths:
       tags: [sessions]
       summary: Keep a session alive, and get its events
       description: >-
-        Send each keep-alive before half of the lease has passed. With `waitMs` the cell holds the reply back until there is an
-        event, but at most until half of the lease is over. Send the next one as soon as you have the reply.
+        Send each keep-alive before half of the lease has elapsed. With `waitMs`, the cell delays the response until there is an event, but
+        at most until half of the lease has elapsed. Send the next keep-alive as soon as you receive the response.
       requestBody:
         content:
           application/json:
@@ -201,7 +202,7 @@ paths:
             example: {ack: 0}
       responses:
         '200':
-          description: The session lives for `waitedMs` plus `remainingMs` from the moment at which you sent the request.
+          description: The session is valid for `waitedMs` plus `remainingMs`, measured from when you sent the request.
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -228,7 +229,7 @@ paths:
           example: /ls/local/app
         - name: contended
           in: query
-          description: only locks that have a queue or a lock-delay, or have refused somebody in the last ten minutes
+          description: only locks that have a queue or a lock-delay, or have rejected a request in the last ten minutes
           schema: {type: boolean}
         - $ref: '#/components/parameters/Entries'
         - $ref: '#/components/parameters/Limit'
@@ -262,22 +263,21 @@ paths:
       tags: [locks]
       summary: Acquire a lock, or wait for it
       description: >-
-        Send either `leaseMs` or a session.
-        A session that already holds the lock gets the same grant again. Missing directories above a lock are created with it, and deleted
-        with the last lock in them. They stay if somebody has created something else in them, set their ACLs or asked for them to be
-        created. A lock can also be below a file that is not ephemeral.
+        Send either `leaseMs` or a session. A session that already holds the lock receives the same grant again. Missing parent directories
+        are created with the lock, and deleted with the last lock in them. They are kept if someone has created another node in them, set
+        their ACLs, or created them explicitly. A lock can also be below a file that is not ephemeral.
       parameters:
         - name: Lockservice-Host
           in: header
-          description: only with `leaseMs`. The name of the client's machine, as for a new session
+          description: only with `leaseMs`. The host name of the client, as for a new session
           schema: {type: string}
         - $ref: '#/components/parameters/Session'
         - name: Lockservice-Actor
           in: header
           description: >-
-            which thread or task of the session asks. Name it if threads share a session, so that the cell finds deadlocks between them. A
-            cycle is a deadlock only if the same actor of each session both holds and waits. Requests without the header count as one
-            actor. Use visible ASCII characters
+            the thread or task within the session that makes the request. Set it if threads share a session, so that the cell can detect
+            deadlocks between them. A cycle is a deadlock only if, in each session, the same actor both holds a lock and waits. Requests
+            without the header count as one actor. Use visible ASCII characters
           schema: {type: string, minLength: 1, maxLength: 64}
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -329,8 +329,8 @@ paths:
       tags: [locks]
       summary: Show who holds a lock, and who waits for it
       description: >-
-        By default, the node of a lock exists only while the lock is in use. So a free lock usually gets 404, and nothing needs to be
-        created. A free lock on a node that stays, such as a file, gets 200 with the mode `free`.
+        By default, the node of a lock exists only while the lock is in use. A free lock therefore usually returns 404, and you do not need
+        to create anything. A free lock on a node that persists, such as a file, returns 200 with the mode `free`.
       parameters:
         - $ref: '#/components/parameters/Entries'
         - $ref: '#/components/parameters/Consistency'
@@ -354,13 +354,15 @@ paths:
       parameters:
         - name: force
           in: query
-          description: takes the lock from its holders. Needs no session. For operators, and principals that the lock's ACL for `change` names
+          description: >-
+            force-releases the lock from its holders. Requires no session. Allowed for operators, and for principals in the lock's `change`
+            ACL
           schema: {type: boolean}
         - name: token
           in: query
           description: >-
-            limits `force` to the holds with these tokens, and to their lock-delays. If all of those have ended, the reply is `not-held`.
-            Without it, `force` hits whoever holds the lock by then
+            limits `force` to the grants with these tokens, and to their lock-delays. If none of those is still in effect, the response is
+            `not-held`. Without it, `force` applies to whoever holds the lock at that moment
           schema: {type: array, maxItems: 100, items: {type: integer, format: int64, minimum: 1}}
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'
@@ -369,7 +371,7 @@ paths:
         - $ref: '#/components/parameters/Reason'
       responses:
         '200':
-          description: The session no longer holds the lock or waits for it. With `force`, `released` lists who has lost it.
+          description: The session no longer holds the lock or waits for it. With `force`, `released` lists the former holders.
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -392,7 +394,7 @@ paths:
     post:
       operationId: checkSequencer
       tags: [locks]
-      summary: Ask whether a lock grant is still valid
+      summary: Check whether a lock grant is still valid
       parameters:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxStale'
@@ -433,8 +435,8 @@ paths:
       tags: [files]
       summary: Write a file
       description: >-
-        The body is the whole content, of any media type. The file of a lock stays after the release if you write to it without
-        `ephemeral`. A directory that contains only locks becomes a file.
+        The body is the entire content, of any media type. If you write to the file of a lock without `ephemeral`, the file persists after
+        the lock is released. A directory that contains only locks becomes a file.
       parameters:
         - name: parents
           in: query
@@ -444,8 +446,9 @@ paths:
         - name: ephemeral
           in: query
           description: >-
-            a new file is deleted when the session ends. The session takes over the ephemeral file of another session of its principal. That
-            of another principal is refused with `node-exists`. A permanent file stays permanent
+            a new file is deleted when the session expires or is closed. The session takes over an ephemeral file from another session of
+            the same principal. If the file belongs to another principal, the write is rejected with `node-exists`. A permanent file remains
+            permanent
           schema: {type: boolean}
         - name: If-Match
           in: header
@@ -457,7 +460,7 @@ paths:
           schema: {type: string}
         - name: Prefer
           in: header
-          description: on a channel, a success has no body if this is `return=minimal`. By HTTP it has no effect
+          description: on a channel, a successful response has no body if this is `return=minimal`. Over plain HTTP it has no effect
           schema: {type: string}
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -471,11 +474,11 @@ paths:
       responses:
         '200':
           $ref: '#/components/responses/Written'
-          description: The file has new content.
+          description: The file was updated.
         '201':
           $ref: '#/components/responses/Written'
-          description: The file is new.
-        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`: a directory above it is missing'}
+          description: The file was created.
+        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`: a parent directory is missing'}
         '409': {$ref: '#/components/responses/Problem', description: '`not-a-file` or `not-a-directory`'}
         '412': {$ref: '#/components/responses/Problem', description: '`generation-mismatch` or `sequencer-invalid`'}
         '428': {$ref: '#/components/responses/Problem', description: '`session-required`'}
@@ -484,7 +487,9 @@ paths:
       operationId: readFile
       tags: [files]
       summary: Read a file
-      description: With `revision` or `time` the reply is the file as it was then. Such a read takes no handle, cache or entity tag.
+      description: >-
+        With `revision` or `time`, the response is the file as it was at that point. Such a read cannot use a handle, the cache or an entity
+        tag.
       parameters:
         - name: revision
           in: query
@@ -492,7 +497,7 @@ paths:
           schema: {type: integer, format: int64, minimum: 0}
         - name: time
           in: query
-          description: reads the file as it was at this time. A time that a wrong clock has made uncertain gets `400`
+          description: reads the file as it was at this time. Returns `400` if an incorrect clock has made that time uncertain
           schema: {type: string, format: date-time}
         - $ref: '#/components/parameters/Cache'
         - $ref: '#/components/parameters/Consistency'
@@ -514,7 +519,7 @@ paths:
               description: 'with `revision` or `time`: the revision that wrote this content'
               schema: {type: integer, format: int64}
             Lockservice-Version-Time:
-              description: 'with `revision` or `time`: when that was, if the cell knows'
+              description: 'with `revision` or `time`: when this content was written, if known'
               schema: {type: string, format: date-time}
             ETag: {$ref: '#/components/headers/ETag'}
             Lockservice-Cacheable: {$ref: '#/components/headers/Cacheable'}
@@ -571,11 +576,11 @@ paths:
       responses:
         '200':
           $ref: '#/components/responses/Made'
-          description: With `parents`, the directory exists already.
+          description: With `parents`, the directory already exists.
         '201':
           $ref: '#/components/responses/Made'
-          description: The directory is new.
-        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`: a directory above it is missing'}
+          description: The directory was created.
+        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`: a parent directory is missing'}
         '409': {$ref: '#/components/responses/Problem', description: '`node-exists` or `not-a-directory`'}
         '428': {$ref: '#/components/responses/Problem', description: '`session-required`'}
         default: {$ref: '#/components/responses/Problem'}
@@ -595,12 +600,11 @@ paths:
         - name: descendants
           in: query
           description: >-
-            lists the nodes at any depth below, in name order. It cannot be used with `children` or `cache`. A page looks at 5,000 nodes
-            at most
+            lists descendants at any depth, in name order. It cannot be used with `children` or `cache`. Each page scans at most 5,000 nodes
           schema: {type: boolean}
         - name: contains
           in: query
-          description: with `descendants`, keeps the nodes whose name has this text below `name`, in any case
+          description: with `descendants`, returns only nodes whose name below `name` contains this text, ignoring case
           schema: {type: string, maxLength: 1024}
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/After'
@@ -634,11 +638,11 @@ paths:
       operationId: deleteNode
       tags: [nodes]
       summary: Delete a file or directory
-      description: This ends its lock, except in the files view.
+      description: This also releases the node's lock, except in the files view.
       parameters:
         - name: recursive
           in: query
-          description: also deletes everything below
+          description: also deletes all descendants
           schema: {type: boolean}
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/Sequencer'
@@ -668,13 +672,12 @@ paths:
       tags: [nodes]
       summary: Set all three ACLs of a node
       description: >-
-        The ACL `x` is the file `/ls/<cell>/acl/x`, with one principal in each line. `null` allows everybody. With strict ACLs, `x,y`
-        stands for both ACLs, and `null` allows only operators to write ACL files, and only operators and the creator of a node
-        to change its ACLs.
+        The ACL `x` is the file `/ls/<cell>/acl/x`, with one principal per line. `null` allows everyone. With strict ACLs, `x,y` combines
+        both ACLs, and `null` allows only operators to write ACL files, and only operators and the creator of a node to change its ACLs.
       parameters:
         - name: recursive
           in: query
-          description: also sets all nodes below it, except those under a rule of their own
+          description: also sets the ACLs of all descendants, except those covered by their own rule
           schema: {type: boolean}
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -708,17 +711,17 @@ paths:
       parameters:
         - name: principal
           in: query
-          description: asks what this principal may do
+          description: returns the permissions of this principal
           schema: {type: string, minLength: 1}
         - name: acl
           in: query
-          description: with `principal`, asks what it would be if the node named this ACL
+          description: with `principal`, returns the permissions that it would have if the node used this ACL
           schema: {type: string, maxLength: 255}
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxStale'
       responses:
         '200':
-          description: The names of the ACLs, or with `principal` its rights.
+          description: The names of the ACLs or, with `principal`, that principal's permissions.
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -740,15 +743,16 @@ paths:
       - name: name
         in: path
         required: true
-        description: a name, or with `*` at its end all names in that directory with that prefix
+        description: a name. A trailing `*` matches all names in that directory with that prefix
         schema: {type: string}
         example: /ls/local/services/billing-*
       - $ref: '#/components/parameters/Timeout'
     put:
       operationId: setAclRule
       tags: [nodes]
-      summary: Give ACLs to a name and all below it, now and in future
-      description: For operators. It needs strict ACLs. A more specific rule wins. The directory of the rule is created if it is missing.
+      summary: Assign ACLs to all existing and future nodes at and below a name
+      description: >-
+        Operators only. Requires strict ACLs. A more specific rule takes precedence. The directory of the rule is created if it is missing.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
@@ -775,7 +779,7 @@ paths:
       operationId: removeAclRule
       tags: [nodes]
       summary: Remove a rule
-      description: For operators. The nodes keep their ACLs.
+      description: Operators only. The nodes keep their ACLs.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
@@ -798,7 +802,7 @@ paths:
       operationId: listAclRules
       tags: [nodes]
       summary: List the rules
-      description: For operators.
+      description: Operators only.
       responses:
         '200':
           description: All rules, ordered by name.
@@ -819,7 +823,7 @@ paths:
       operationId: checkAcls
       tags: [cell]
       summary: Show who has access to what
-      description: For operators. In a large cell the report is read in several steps, so it may mix revisions.
+      description: Operators only. In a large cell the report is read in several steps, so it may mix revisions.
       responses:
         '200':
           description: The report.
@@ -839,8 +843,8 @@ paths:
     post:
       operationId: turnOnStrictAcls
       tags: [cell]
-      summary: Turn on strict ACLs in a cell that an earlier version has created
-      description: For operators, once the upgrade is finished. It cannot be undone. A new cell has them from the start.
+      summary: Turn on strict ACLs in a cell that was created by an earlier version
+      description: Operators only, after the upgrade is finished. This cannot be undone. A new cell has strict ACLs from the start.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
@@ -894,9 +898,9 @@ paths:
       tags: [history]
       summary: Set how many earlier versions the files at and below a name keep
       description: >-
-        For operators, and for the principals that the node's ACL for change names. The deepest rule wins. A new rule needs its node, but
-        stays if that is deleted. A cell has up to 2,000 rules. A deletion counts as a version, and so does the time before a creation. A
-        write of the same content makes none.
+        Allowed for operators, and for principals in the node's `change` ACL. The deepest rule takes precedence. The node must exist when
+        the rule is created, but the rule remains if the node is deleted. A cell can have up to 2,000 rules. A deletion counts as a version,
+        and so does the period before a file was created. Writing identical content does not create a version.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
@@ -922,8 +926,8 @@ paths:
     delete:
       operationId: removeHistoryRule
       tags: [history]
-      summary: Remove a rule, so that the one above it counts
-      description: For those who may set the rule.
+      summary: Remove a rule, so that the rule above it applies
+      description: Allowed for callers who may set the rule.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
@@ -976,7 +980,8 @@ paths:
       operationId: listVersions
       tags: [history]
       summary: List the versions of a file, or the changes at and below a directory
-      description: The list has a version only if you may read its name now, and its ACL let you read it then and at its deletion.
+      description: >-
+        A version is listed only if you may read its name now, and its ACL allowed you to read it both at that time and when it was deleted.
       parameters:
         - name: deleted
           in: query
@@ -988,7 +993,7 @@ paths:
         - $ref: '#/components/parameters/MaxStale'
       responses:
         '200':
-          description: A page, the newest first. It may be short or empty although more follow.
+          description: A page, newest first. It may be short or empty even if more pages follow.
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -1002,15 +1007,15 @@ paths:
     delete:
       operationId: eraseHistory
       tags: [history]
-      summary: Drop all earlier versions of a file
-      description: For operators, and for the principals that the file's ACL for change names. The present content stays.
+      summary: Erase all earlier versions of a file
+      description: Allowed for operators, and for principals in the file's `change` ACL. The current content is kept.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
         - $ref: '#/components/parameters/Reason'
       responses:
         '204':
-          description: The versions are dropped.
+          description: The versions are erased.
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -1032,13 +1037,13 @@ paths:
     post:
       operationId: rollBack
       tags: [history]
-      summary: Give a file, or all that is at and below a directory, the contents of a past moment
+      summary: Restore a file, or a directory tree, to its contents at an earlier point in time
       description: >-
-        A request does one transaction of up to 500 changes and 1 MiB, with your rights. If more are needed, it changes nothing unless
-        `inParts` is true. A request that changes nothing keeps no result under its idempotency key. It counts against the rate like one
-        transaction, and covers up to 50,000 names with a history. It leaves alone the names for which a deeper rule keeps no history. It
-        refuses to bring a directory back without such a name in it, to bring a node back without its last ACLs, and to show a content to
-        somebody who may not read that version. A dry run does not check quotas.
+        A request executes one transaction of up to 500 changes and 1 MiB, with your permissions. If more transactions are needed, it
+        changes nothing unless `inParts` is true. A request that changes nothing stores no result under its idempotency key. A request
+        counts as one transaction towards the rate limit, and covers up to 50,000 names that have a history. It skips the names for which a
+        deeper rule disables history. A rollback is rejected if it would restore a directory without such a name in it, restore a node
+        without its last ACLs, or reveal content to someone who may not read that version. A dry run does not check quotas.
       parameters:
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'
@@ -1053,7 +1058,7 @@ paths:
             example: {revision: 9, dryRun: true}
       responses:
         '200':
-          description: What was done or, in a dry run, what would be.
+          description: The changes that were made or, in a dry run, that would be made.
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -1074,8 +1079,8 @@ paths:
       tags: [handles]
       summary: Open a node
       description: >-
-        Permissions are checked when a node is opened, and not with each request through the handle. A recursive deletion still checks the
-        nodes below. The mode `write` includes deleting.
+        Permissions are checked when a node is opened, not on each request through the handle. A recursive deletion still checks the
+        descendants. The mode `write` includes deletion.
       parameters:
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'
@@ -1158,12 +1163,13 @@ paths:
     post:
       operationId: runTransaction
       tags: [transactions]
-      summary: Execute all of one list of operations, or nothing
+      summary: Execute one of two lists of operations atomically
       description: >-
-        If all `guards` hold, the cell executes `then`, else `else`. If one operation fails, none is executed, and the problem has its
-        `index`. A transaction has at most 128 guards and operations, counting both lists. If the files that either list reads have more
-        than 1 MiB together, the reply is 413 and nothing is done. A transaction that has only reads keeps no result under its idempotency
-        key. A list may read `files.maxContentBytes` if that is more, and a single operation always fits. `acquire` never waits.
+        If all `guards` hold, the cell executes `then`; otherwise it executes `else`. If one operation fails, none is executed, and the
+        problem contains the `index` of that operation. A transaction can have at most 128 guards and operations, counting both lists. If
+        the files that either list reads exceed 1 MiB in total, the response is 413 and nothing is executed. The limit is
+        `files.maxContentBytes` if that is larger, and a single operation always fits. A read-only transaction stores no result under its
+        idempotency key. `acquire` never waits.
       parameters:
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'
@@ -1237,13 +1243,13 @@ paths:
     get:
       operationId: readEvents
       tags: [events]
-      summary: Read or follow the changes at and below a name
+      summary: Read or watch the changes at and below a name
       description: >-
-        With `Accept: application/json` or `waitMs` the reply is one JSON object. Otherwise it is an endless stream of server-sent events.
-        Each `event` has the type of the change, its `data` is an `Event`, and its `id` continues the stream after a break. The stream
-        begins with `event: ready`, and ends with `event: problem` if it cannot continue. A poll gets `503` if its wait ends at a replica
-        without a leader, which may have missed events. It gets `410` if the events of one revision exceed about 4 MiB; a stream has no
-        such limit. A watch ends with `403` when the caller may no longer read.
+        With `Accept: application/json` or `waitMs`, the response is one JSON object. Otherwise it is an unbounded stream of server-sent
+        events. Each `event` is the type of the change, its `data` is an `Event`, and its `id` resumes the stream after a disconnect. The
+        stream begins with `event: ready`, and terminates with `event: problem` if it cannot continue. A poll returns `503` if its wait
+        expires on a replica without a leader, because that replica may have missed events. It returns `410` if the events of one revision
+        exceed about 4 MiB; a stream has no such limit. A watch terminates with `403` when the caller loses read permission.
       parameters:
         - name: name
           in: query
@@ -1253,16 +1259,16 @@ paths:
           example: /ls/local/app
         - name: recursive
           in: query
-          description: includes everything below
+          description: includes all descendants
           schema: {type: boolean}
         - name: since
           in: query
-          description: starts after this revision. Without it the events start now
+          description: starts after this revision. By default, only new events are returned
           schema: {type: integer, format: int64, minimum: 0}
           example: 0
         - name: waitMs
           in: query
-          description: waits for events for at most this time
+          description: the maximum time to wait for events
           schema: {type: integer, format: int64, minimum: 0, maximum: 60000}
         - name: content
           in: query
@@ -1270,7 +1276,7 @@ paths:
           schema: {type: boolean}
         - name: push
           in: query
-          description: only for polls. On a channel, events come as interim replies with the status 102 until the wait ends
+          description: only for polls. On a channel, events are sent as interim responses with status 102 until the wait is over
           schema: {type: boolean}
         - $ref: '#/components/parameters/LastEventId'
         - $ref: '#/components/parameters/Timeout'
@@ -1307,17 +1313,18 @@ paths:
       tags: [services]
       summary: List the services, or the instances of several services
       description: >-
-        The ACL of the directory `services` decides who may list them. With `names`, a service that you may not read has no instances.
+        The ACL of the directory `services` determines who may list them. With `names`, a service that you may not read has no instances.
       parameters:
         - name: names
           in: query
-          description: up to 1,000 services, separated by commas. The reply has their instances, or is `413` if they exceed 4 MiB together
+          description: >-
+            up to 1,000 services, separated by commas. The response contains their instances, or is `413` if they exceed 4 MiB in total
           schema: {type: string}
         - $ref: '#/components/parameters/Tag'
         - $ref: '#/components/parameters/Status'
         - name: search
           in: query
-          description: only services with this text in their name, or in the id, address or tags of an instance. Case does not matter
+          description: only services with this text in their name, or in the id, address or tags of an instance, ignoring case
           schema: {type: string}
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/After'
@@ -1345,30 +1352,30 @@ paths:
     get:
       operationId: getService
       tags: [services]
-      summary: Show or follow the instances of a service
+      summary: Show or watch the instances of a service
       description: >-
-        With `since` and `waitMs` the reply comes when the service has changed, or when the time is over. With `Accept: text/event-stream`
-        it is an endless stream. Each event has the type `instances` and a `Service` as its `data`. A stream merges the changes within 100
-        ms, and a slow client gets only the newest. Registering an unchanged instance again counts as a change. Without a leader a wait
-        ends with `503`, except for a stale read. You see an instance if you may read both its file and the directory of its service,
-        and get `403` if you may not read the service.
+        With `since` and `waitMs`, the response is sent when the service has changed or the wait has expired. With `Accept:
+        text/event-stream`, the response is an unbounded stream. Each event has the type `instances` and a `Service` as its `data`. A stream
+        coalesces changes within 100 ms, and a slow client receives only the latest state. Re-registering an unchanged instance counts as a
+        change. Without a leader, a wait fails with `503`, except for a stale read. You see an instance if you may read both its file and
+        the directory of its service. You get `403` if you may not read the service.
       parameters:
         - $ref: '#/components/parameters/Tag'
         - $ref: '#/components/parameters/Status'
         - name: changes
           in: query
           description: >-
-            With `since`, the reply has `changed` and `removed` in place of `instances`, if the replica knows all changes since then. A
-            stream begins with an event `instances`, and later ones may have the type `changes`. An instance that no longer matches `tag`
-            or `status` counts as removed. If a reply has `instances`, replace your whole list.
+            With `since`, the response contains `changed` and `removed` instead of `instances`, provided that the replica knows all changes
+            since that revision. A stream begins with an `instances` event, and later events may have the type `changes`. An instance that
+            no longer matches `tag` or `status` counts as removed. If a response contains `instances`, replace your entire list.
           schema: {type: boolean}
         - name: since
           in: query
-          description: the `revision` that you have
+          description: the last `revision` that you received
           schema: {type: integer, format: int64, minimum: 0}
         - name: waitMs
           in: query
-          description: waits for a change after `since` for at most this time; 0 if it is missing
+          description: the maximum time to wait for a change after `since`. Defaults to 0
           schema: {type: integer, format: int64, minimum: 0, maximum: 60000}
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxStale'
@@ -1404,7 +1411,7 @@ paths:
       operationId: getInstance
       tags: [services]
       summary: Show why an instance has its status, and its recent changes
-      description: An id that is not registered is no error.
+      description: An id that is not registered is not an error.
       parameters:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxStale'
@@ -1424,9 +1431,9 @@ paths:
       tags: [services]
       summary: Register an instance with a lease, in a session, or with a check
       description: >-
-        Another session can replace the instance only if it has the same `client` and principal. An instance is not found after its
-        session has ended, even if its file stays. A file of the same format in the service's directory is an instance too. The id of a
-        drained or checked instance has at most 248 bytes, or 246 if its check has headers.
+        Another session can replace the instance only if it has the same `client` and principal. An instance is no longer discoverable after
+        its session has expired or been closed, even if its file remains. Any file of the same format in the service's directory also counts
+        as an instance. The id of a drained or checked instance can have at most 248 bytes, or 246 if its check has headers.
       parameters:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -1440,17 +1447,17 @@ paths:
       responses:
         '200':
           $ref: '#/components/responses/Registered'
-          description: The instance has changed.
+          description: The instance was updated.
         '201':
           $ref: '#/components/responses/Registered'
-          description: The instance is new.
+          description: The instance was created.
         '409': {$ref: '#/components/responses/Problem', description: '`node-exists`: it belongs to the session `owner` of another client'}
         '428': {$ref: '#/components/responses/Problem', description: '`session-required`'}
         default: {$ref: '#/components/responses/Problem'}
     delete:
       operationId: deregisterInstance
       tags: [services]
-      summary: Remove an instance
+      summary: Deregister an instance
       parameters:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/Sequencer'
@@ -1470,10 +1477,10 @@ paths:
     put:
       operationId: drainInstance
       tags: [services]
-      summary: Take an instance out of service until that is undone
+      summary: Take an instance out of service until the drain is undone
       description: >-
-        For operators, and principals that the service's ACL for `write` names. Only operators replace the drain of an operator. The
-        instance stays drained also if its program registers it again. Drains are audited.
+        Allowed for operators, and for principals in the service's `write` ACL. Only operators can replace an operator's drain. The instance
+        stays drained even if its application registers it again. Drains are audited.
       parameters:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -1492,14 +1499,14 @@ paths:
       operationId: undrainInstance
       tags: [services]
       summary: Undo a drain
-      description: For those who may drain. Only operators undo the drain of an operator.
+      description: Allowed for callers who may drain the instance. Only operators can undo an operator's drain.
       parameters:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
       responses:
         '200':
-          description: The drain of an operator is undone, and the team's drain that it had replaced is back.
+          description: The operator's drain is undone, and the team's drain that it had replaced is in effect again.
           content: {application/json: {schema: {$ref: '#/components/schemas/StillDrained'}}}
         '204': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`: the instance is neither registered nor drained'}
@@ -1515,12 +1522,12 @@ paths:
       summary: List the instances in any status, for Prometheus's `http_sd_configs`
       description: >-
         The labels begin with `__meta_lockservice_`, and end in `service`, `instance`, `address`, `port`, `status`, `tags` or
-        `metadata_KEY`. `tags` has the tags between commas, as in `,blue,public,`, and a comma within a tag becomes `%2C`. In a key, `_`
-        replaces everything but letters and digits.
+        `metadata_KEY`. `tags` lists the tags enclosed in commas, as in `,blue,public,`, and a comma within a tag becomes `%2C`. In a key,
+        `_` replaces everything but letters and digits.
 
 
-        A reply has at most 4 MiB, about 10,000 targets without metadata. Beyond that, the services' creators get equal shares, and so do
-        the services of each creator. Only those above their share lose instances, and the replica logs a warning.
+        A response is limited to 4 MiB, or about 10,000 targets without metadata. Beyond that, the services' creators get equal shares, and
+        so do the services of each creator. Instances are omitted only where a share is exceeded, and the replica logs a warning.
       parameters:
         - $ref: '#/components/parameters/DiscoveredNames'
         - $ref: '#/components/parameters/Tag'
@@ -1548,10 +1555,10 @@ paths:
       tags: [services]
       summary: List the instances that are up, for Traefik's HTTP provider
       description: >-
-        A name that is not a DNS label in lower case gets a checksum, as in `web-2d847eb1` for `Web`. If two services have one label, only
-        its owner is published. Traefik answers `503` for a service with no instance up, which keeps its router while the cell lists it:
-        for an hour after its last instance has gone, or for good if it is in `names`. Different weights need Traefik 3. The limit is
-        4 MiB as for Prometheus, about 100,000 servers.
+        A name that is not a lowercase DNS label gets a checksum suffix, as in `web-2d847eb1` for `Web`. If two services map to the same
+        label, only the label's owner is published. Traefik responds with `503` for a service that has no instance up. Such a service keeps
+        its router as long as the cell lists it: for an hour after its last instance is gone, or permanently if it is in `names`. Different
+        weights require Traefik 3. As for Prometheus, the limit is 4 MiB, or about 100,000 servers.
       parameters:
         - name: domain
           in: query
@@ -1563,7 +1570,7 @@ paths:
         - $ref: '#/components/parameters/MaxStale'
       responses:
         '200':
-          description: A dynamic configuration of Traefik.
+          description: A dynamic configuration for Traefik.
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -1581,8 +1588,8 @@ paths:
     get:
       operationId: getCell
       tags: [cell]
-      summary: Show the replicas, and who leads
-      description: Only the leader knows everything. With `consistency=stale` a follower returns `null` for the rest.
+      summary: Show the replicas and the leader
+      description: Only the leader has complete information. With `consistency=stale`, a follower returns `null` for what it does not know.
       parameters:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxStale'
@@ -1603,10 +1610,10 @@ paths:
     get:
       operationId: getHistory
       tags: [cell]
-      summary: Show how many requests a replica has served in the last hour, and how fast
+      summary: Show a replica's request counts and response times for the last hour
       responses:
         '200':
-          description: The history of the replica that sends the reply.
+          description: The history of the replica that sends the response.
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -1623,25 +1630,26 @@ paths:
       tags: [cell]
       summary: Download a backup of the whole state
       description: >-
-        For operators. A replica sends at most two at the same time. The request waits for as long as the replica works on the checkpoint.
+        Operators only. A replica sends at most two backups concurrently. The request waits for as long as the replica is preparing the
+        checkpoint.
 
 
-        With `Accept: application/vnd.lockservice.reported-backup` the reply has a line of JSON each second, such as
-        `{"step":"writing","percent":40}`. The steps are `catching-up`, `queued`, `gathering`, `writing` and `verifying`. The last line is
-        a problem, or `{"step":"sending","revision":42,"bytes":2097192}` followed by the backup. Check that all bytes arrive.
+        With `Accept: application/vnd.lockservice.reported-backup`, the response contains one line of JSON per second, such as
+        `{"step":"writing","percent":40}`. The steps are `catching-up`, `queued`, `gathering`, `writing` and `verifying`. The last line is a
+        problem, or `{"step":"sending","revision":42,"bytes":2097192}` followed by the backup. Check that all bytes arrive.
       parameters:
         - name: Lockservice-Backup-Revision
           in: header
-          description: a checkpoint with this revision is new enough; a retry with it does not cause another one
+          description: accepts a checkpoint with this revision as recent enough, so that a retry does not trigger another checkpoint
           schema: {type: integer, format: int64, minimum: 0}
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxStale'
       responses:
         '200':
-          description: A checkpoint, with everything that was acknowledged before the request.
+          description: A checkpoint that includes every write that was acknowledged before the request.
           headers:
             Content-Disposition:
-              description: a name for the file
+              description: a suggested file name
               schema: {type: string}
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -1658,8 +1666,8 @@ paths:
     post:
       operationId: moveLeader
       tags: [cell]
-      summary: Let another replica lead
-      description: For operators. Without `replica` it is the one with the most complete log.
+      summary: Transfer leadership to another replica
+      description: Operators only. Without `replica`, the replica with the most complete log becomes the leader.
       parameters:
         - $ref: '#/components/parameters/Reason'
       requestBody:
@@ -1680,7 +1688,7 @@ paths:
       operationId: finishUpgrade
       tags: [cell]
       summary: Finish an upgrade
-      description: For operators. The cell then uses every feature of its cluster version, and no member can be downgraded.
+      description: Operators only. The cell then uses every feature of its cluster version, and no member can be downgraded.
       parameters:
         - $ref: '#/components/parameters/Reason'
       responses:
@@ -1695,15 +1703,17 @@ paths:
       operationId: listReplicas
       tags: [cell]
       summary: List the addresses of the replicas, or wait until they change
-      description: A replica that is ready answers from its own state. A client that repeats this request follows the cell when its replicas are replaced.
+      description: >-
+        A replica that is ready responds from its local state. By repeating this request, a client can track the cell as its replicas are
+        replaced.
       parameters:
         - name: known
           in: query
-          description: the `tag` of the last reply. The replica waits while its list has this tag
+          description: the `tag` of the last response. The replica waits as long as its list has this tag
           schema: {type: string}
         - name: waitMs
           in: query
-          description: waits for a change for at most this time
+          description: the maximum time to wait for a change
           schema: {type: integer, format: int64, minimum: 0, maximum: 60000}
       responses:
         '200':
@@ -1720,7 +1730,7 @@ paths:
       operationId: addReplica
       tags: [cell]
       summary: Add a replica
-      description: For operators. The replica votes once it has caught up, unless it is an observer.
+      description: Operators only. The replica votes once it has caught up, unless it is an observer.
       parameters:
         - $ref: '#/components/parameters/Reason'
       requestBody:
@@ -1747,11 +1757,11 @@ paths:
       operationId: removeReplica
       tags: [cell]
       summary: Remove a replica
-      description: For operators. The replica stops.
+      description: Operators only. The removed replica shuts down.
       parameters:
         - name: force
           in: query
-          description: removes the replica even if the others might have no majority
+          description: removes the replica even if the remaining replicas might not have a quorum
           schema: {type: boolean}
         - $ref: '#/components/parameters/Reason'
       responses:
@@ -1772,8 +1782,8 @@ paths:
     post:
       operationId: promoteReplica
       tags: [cell]
-      summary: Make an observer a voter
-      description: For operators. The observer must keep up with the log.
+      summary: Promote an observer to a voter
+      description: Operators only. The observer must be keeping up with the log.
       parameters:
         - $ref: '#/components/parameters/Reason'
       responses:
@@ -1789,8 +1799,8 @@ paths:
     post:
       operationId: demoteReplica
       tags: [cell]
-      summary: Make a voter an observer
-      description: For operators. The rules are those of a removal. A leader hands over.
+      summary: Demote a voter to an observer
+      description: Operators only. The same rules apply as for removing a replica. If the replica is the leader, it transfers leadership.
       parameters:
         - $ref: '#/components/parameters/Reason'
       responses:
@@ -1807,16 +1817,16 @@ paths:
       tags: [cell]
       summary: Show who uses how much of each quota
       description: >-
-        The replica that is asked answers from its own state, also without a leader. Operators see all users, and other callers only
-        their own use. In a large cell the report is read in several steps, so it may mix revisions.
+        The replica that receives the request responds from its local state, even without a leader. Operators see all users, and other
+        callers see only their own usage. In a large cell the report is read in several steps, so it may mix revisions.
       parameters:
         - name: principal
           in: query
-          description: shows only the use of this principal
+          description: shows only the usage of this principal
           schema: {type: string, minLength: 1}
         - name: users
           in: query
-          description: how many of the largest users to show for each quota; 10 if it is missing
+          description: how many of the largest users to show for each quota. Defaults to 10
           schema: {type: integer, minimum: 1, maximum: 100}
       responses:
         '200':
@@ -1845,7 +1855,7 @@ paths:
       parameters:
         - name: entryPoints
           in: query
-          description: Also list the names at which you can begin to look around.
+          description: Also lists the names from which you can start browsing.
           schema: {type: boolean}
       responses:
         '200':
@@ -1865,31 +1875,34 @@ paths:
     get:
       operationId: openChannel
       tags: [cell]
-      summary: Open a WebSocket that carries many requests at once
+      summary: Open a WebSocket that multiplexes requests
       description: >-
-        Carries the same methods, paths, headers and bodies as here; `docs/reference/channel.md` shows how. Streams and backups get `406`. An
-        upgrade without the subprotocol gets `400`, and one from a web page of another origin `403`. `Authorization` is refused in the
-        requests themselves.
+        Carries the same methods, paths, headers and bodies as the HTTP API; `docs/reference/channel.md` shows how. Streams and backups get
+        `406`. An upgrade without the subprotocol gets `400`, and one from a web page of another origin `403`. `Authorization` is rejected
+        in individual requests.
 
 
         A request has an `id` from 1 to 2^53 - 1 in any order, a `method`, a percent-encoded `path` with its query, and optionally
-        `headers`, an object of strings. Its `body` is a JSON value, taken byte for byte. `base64` has bytes in standard Base64 instead,
-        and `more` says that they continue in the next message with this `id`. Other messages may come in between. A request must be
-        complete within 30 s. A reply before its last chunk is a refusal, and you may omit the rest. Replies have `body` if they are JSON
-        and fit into one message, and else `base64` with a `Content-Type`. After `cancel` a reply may still arrive; the replica ignores
-        later chunks, and an unknown id. A poll with `push` also ends when its next events do not fit into one message or into the window.
+        `headers`, an object of strings. Its `body` is a JSON value, taken byte for byte. `base64` carries bytes in standard Base64 instead,
+        and `more` indicates that they continue in the next message with this `id`. Other messages may be interleaved. A request must be
+        complete within 30 s. A response that arrives before the request's last chunk is a rejection, and you may omit the remaining chunks.
+        Responses have `body` if they are JSON and fit into one message, and otherwise `base64` with a `Content-Type`. After `cancel`, a
+        response may still arrive; the replica ignores later chunks and unknown ids. A poll with `push` also completes when its next events
+        do not fit into one message or into the window.
 
 
-        The replica returns credit in steps of at least an eighth of the window, but not while replies wait for your credit. A keep-alive
-        is a `POST` to exactly `/v1/sessions/{session}/keepalive`, without a query. It does not count towards `maxRequests`, and has a
-        separate budget of memory. If 4 MiB of replies wait for credit, new requests get `503 overloaded`. A further reply above 16 KiB
-        to any request but a `GET` then closes the channel. A `DELETE` is still taken then, and may exceed `maxRequests` by an eighth.
+        The replica returns credit in steps of at least an eighth of the window, but not while responses are waiting for your credit. A
+        keep-alive is a `POST` to exactly `/v1/sessions/{session}/keepalive`, without a query. It does not count towards `maxRequests`, and
+        has a separate memory budget. If 4 MiB of responses are waiting for credit, new requests get `503 overloaded`. An additional
+        response larger than 16 KiB to any request other than a `GET` then closes the channel. A `DELETE` is still accepted in that state,
+        and may exceed `maxRequests` by an eighth.
 
 
-        An invalid field gets `400`, and the channel stays open. The replica closes it with 1008 if a message is not a JSON object of at
-        most 32 KiB with a valid `id`, `cancel` or `credit`, an `id` is in flight, the client exceeds the window or returns too much
-        credit, more than `maxRequests` bodies are incomplete, or a ping gets no answer. 1001 means that the replica stops or the
-        credentials are no longer valid, and 1011 an internal error. A side that does not confirm a close within a second is disconnected.
+        An invalid field gets `400`, and the channel stays open. The replica closes the channel with 1008 if a message is not a JSON object
+        of at most 32 KiB with a valid `id`, `cancel` or `credit`, an `id` is already in flight, the client exceeds the window or returns
+        too much credit, more than `maxRequests` bodies are incomplete, or a ping gets no response. 1001 means that the replica is shutting
+        down or the credentials are no longer valid, and 1011 indicates an internal error. A peer that does not confirm a close within a
+        second is disconnected.
       parameters:
         - name: Upgrade
           in: header
@@ -1926,11 +1939,11 @@ paths:
     get:
       operationId: isLive
       tags: [replica]
-      summary: Ask whether the process works
+      summary: Check whether the process is live
       security: []
       responses:
         '200':
-          description: It works.
+          description: The process is live.
           headers:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
@@ -1944,11 +1957,11 @@ paths:
     get:
       operationId: isReady
       tags: [replica]
-      summary: Ask whether the replica can serve
+      summary: Check whether the replica can serve requests
       security: []
       responses:
         '200':
-          description: The replica knows a serving leader, that leader hears it, it has caught up, and it is not shutting down.
+          description: The replica knows a serving leader, that leader receives its messages, it has caught up, and it is not shutting down.
           headers:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
@@ -1957,7 +1970,7 @@ paths:
               schema: {$ref: '#/components/schemas/Readiness'}
               example: {ready: true, role: follower}
         '503':
-          description: The replica cannot serve now. `reason` says why.
+          description: The replica cannot currently serve requests. `reason` says why.
           headers:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
@@ -1972,19 +1985,19 @@ paths:
     get:
       operationId: mayStop
       tags: [replica]
-      summary: Ask whether a replica may stop now
+      summary: Check whether a replica can safely be stopped now
       description: >-
-        The answer takes about a second, so that a replica that was killed just before does not count. A yes reserves nothing. An id that
-        is not a member gets `404 not-found`. An observer says yes for itself even without a leader.
+        The check takes about a second, so that a replica that has just been killed is not counted. A positive result reserves nothing. An
+        id that is not a member returns `404 not-found`. An observer returns a positive result for itself even without a leader.
       security: []
       parameters:
         - name: replica
           in: query
-          description: The id of a member. The default is the replica that is asked.
+          description: The id of a member. Defaults to the replica that receives the request.
           schema: {type: integer, minimum: 1, maximum: 255}
       responses:
         '200':
-          description: The cell goes on writing without the replica.
+          description: The cell can continue to accept writes without the replica.
           headers:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
@@ -2011,7 +2024,7 @@ paths:
       summary: Read the metrics of a replica
       responses:
         '200':
-          description: The metrics, in the text format of Prometheus.
+          description: The metrics, in the Prometheus text format.
           headers:
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
             Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
@@ -2024,7 +2037,7 @@ paths:
     get:
       operationId: explainProblem
       tags: [replica]
-      summary: Explain a problem to people
+      summary: Get a human-readable explanation of a problem
       security: []
       parameters:
         - name: code
@@ -2050,7 +2063,7 @@ paths:
     get:
       operationId: getDescription
       tags: [replica]
-      summary: Read this description
+      summary: Get this OpenAPI document
       security: []
       responses:
         '200':
@@ -2076,39 +2089,40 @@ components:
   headers:
     Revision:
       description: >-
-        The state that the reply shows. The revision grows with each change in the cell, usually by one. A restore makes it jump.
+        The revision of the state that the response reflects. The revision increases with each change in the cell, usually by one. It jumps
+        after a restore.
       schema: {type: integer, format: int64}
     Epoch:
-      description: grows with every change of leader
+      description: increases with every leader change
       schema: {type: integer, format: int64}
     Replica:
-      description: the replica whose state the reply shows
+      description: the replica whose state the response reflects
       schema: {type: integer}
     StateAge:
       description: >-
-        with `consistency=stale`, the milliseconds since the replica's state was last known to be current. It is missing if the replica
-        has not caught up with a leader since its start
+        with `consistency=stale`, the milliseconds since the replica's state was last known to be current. Omitted if the replica has not
+        caught up with a leader since startup
       schema: {type: integer, format: int64}
     CellId:
-      description: the id of the cell, which is new after each bootstrap and restore. It is missing if the replica knows none
+      description: the id of the cell, which changes with each bootstrap and restore. Omitted if the replica does not know the id
       schema: {type: string}
     Data:
       description: >-
-        identifies the data of each replica. If two replies have none in common, the cell was recreated in between, and its
-        revisions have started again
+        identifies the data of each replica. If two responses have no value in common, the cell was recreated in between, and its revisions
+        have restarted
       schema: {type: string}
     Cacheable:
       description: >-
-        whether the session may keep the reply; only if it asked for that with `cache=true`. It is false for a stale read, a session
-        without `cache` or one that is closing, a node that is about to change, and a reply that a node which the caller may not read can
-        change. It is also false if the session has 10,000 cache entries (a list of children counts as two), or the leader has no memory
-        for more
+        whether the session may cache the response. Present only if the request had `cache=true`. It is false for a stale read, a session
+        that has no `cache` or is closing, a node that is about to change, and a response that depends on a node that the caller may not
+        read. It is also false if the session has 10,000 cache entries (a list of children counts as two), or the leader has no memory for
+        more entries
       schema: {type: boolean}
     ETag:
-      description: the version of the content, for `If-Match` and `If-None-Match`. It has the node's `instance` and `contentGeneration`
+      description: the version of the content, for `If-Match` and `If-None-Match`. It contains the node's `instance` and `contentGeneration`
       schema: {type: string}
     RetryAfter:
-      description: seconds after which to try again
+      description: the number of seconds to wait before retrying
       schema: {type: integer}
 
   parameters:
@@ -2130,26 +2144,27 @@ components:
       name: instance
       in: path
       required: true
-      description: the name of the instance, which no other instance of the service has
+      description: the name of the instance, which is unique within the service
       schema: {type: string}
       example: a
     Tag:
       name: tag
       in: query
-      description: only instances with this tag. Repeat it for instances that have several
+      description: only instances with this tag. Repeat the parameter to require several tags
       schema: {type: array, items: {type: string}}
     Status:
       name: status
       in: query
       description: >-
-        only instances with this status; `up` if it is missing. With `any`, a list also has the services that have lost their last instance lately
+        only instances with this status. Defaults to `up`. With `any`, a list also includes services that have recently lost their last
+        instance
       schema: {type: string, enum: [up, down, draining, any]}
     DiscoveredNames:
       name: names
       in: query
       description: >-
-        only these services, separated by commas. A caller who may read none of them gets `403`. One that the caller may not read has no
-        instances. Without `names`, the caller needs the right to list services
+        only these services, separated by commas. A caller who may read none of them gets `403`. A service that the caller may not read has
+        no instances. Without `names`, the caller needs permission to list services
       schema: {type: string}
     Service:
       name: service
@@ -2161,46 +2176,47 @@ components:
     Reason:
       name: Lockservice-Reason
       in: header
-      description: why you make the request, for the audit log, in percent-encoded UTF-8
+      description: the reason for the request, for the audit log, in percent-encoded UTF-8
       schema: {type: string}
     Handle:
       name: handle
       in: query
       description: >-
-        makes the request through this handle, and so in its session. A request outside its `modes` gets `403`, and one for another name
-        `400`. A closed or unknown handle gets `not-found`, and one of a deleted node `no-such-node`, even if the name exists again
+        makes the request through this handle, and therefore in the handle's session. A request outside the handle's `modes` returns `403`,
+        and a request for another name returns `400`. A closed or unknown handle returns `not-found`. A handle of a deleted node returns
+        `no-such-node`, even if the name exists again
       schema: {type: string}
     Limit:
       name: limit
       in: query
-      description: the size of a page; 1000 if it is missing. A page also ends at about 1 MiB
+      description: the page size. Defaults to 1000. A page is also limited to about 1 MiB
       schema: {type: integer, minimum: 1, maximum: 1000}
     After:
       name: after
       in: query
-      description: the `next` of the page before
+      description: the `next` value of the previous page
       schema: {type: string}
     Entries:
       name: entries
       in: query
-      description: shows only this many holders and as many waiters of a lock. Without it, a lock of more than 4 MiB gets `413`
+      description: shows at most this many holders and this many waiters per lock. Without it, a lock that exceeds 4 MiB returns `413`
       schema: {type: integer, minimum: 1, maximum: 1000}
     Consistency:
       name: consistency
       in: query
       description: >-
-        `linearizable` if it is missing.
-        With `stale` the replica answers from its own state, even without a leader. Numbers that only the leader knows are then `null`.
+        Defaults to `linearizable`. With `stale`, the replica responds from its local state, even without a leader. Numbers that only the
+        leader knows are then `null`.
       schema: {type: string, enum: [linearizable, stale]}
     MaxStale:
       name: maxStaleMs
       in: query
-      description: with `consistency=stale`, how old the state may be
+      description: with `consistency=stale`, the maximum age of the state
       schema: {type: integer, format: int64, minimum: 0, maximum: 86400000}
     Cache:
       name: cache
       in: query
-      description: asks for a reply that the session may keep until the event `invalidate`
+      description: requests a response that the session may cache until it receives the `invalidate` event
       schema: {type: boolean}
     Session:
       name: Lockservice-Session
@@ -2211,73 +2227,76 @@ components:
     Sequencer:
       name: Lockservice-Sequencer
       in: header
-      description: refuses the write unless this lock grant is still valid when the write is applied. Two different ones get 400
+      description: >-
+        rejects the write unless this lock grant is still valid when the write is applied. A request with two different sequencers returns
+        400
       schema: {type: string}
     IdempotencyKey:
       name: Idempotency-Key
       in: header
       description: >-
-        random text that you use for this request only. A retry with the same key gets the first result and does not run again. Use visible
-        ASCII characters
+        a random string that you use for this request only. A retry with the same key returns the first result and is not executed again.
+        Use visible ASCII characters
       schema: {type: string, minLength: 1, maxLength: 64}
     ForgetKey:
       name: Lockservice-Forget-Key
       in: header
       description: >-
-        with a new `Idempotency-Key`, the key of an earlier write that will never be sent again. The cell may forget its result. Name only
-        a key of the same session, and only if no duplicate can still arrive, so not after a retry or behind a proxy that repeats requests
+        with a new `Idempotency-Key`, the key of an earlier write that will never be sent again. The cell may discard that write's result.
+        Send only a key of the same session, and only if no duplicate can still arrive: not after a retry, and not behind a proxy that
+        retries requests
       schema: {type: string, minLength: 1, maxLength: 64}
     View:
       name: Lockservice-View
       in: header
       description: >-
-        with `files`, a node that exists only for locks is missing for reads, lists, writes, deletions and their conditions, and for
-        guards. A page can then be short or empty. Every write creates missing directories. Nothing is hidden from a handle or with
-        `cache`, or before the upgrade to version 10 is finished. From version 11, a deletion leaves the lock of its node, and is refused
-        while a lock below the node is in use
+        with `files`, a node that exists only for locks is treated as missing by reads, lists, writes, deletions and their conditions, and
+        by guards. A page can then be short or empty. Every write creates missing directories. Nothing is hidden from a handle, with
+        `cache`, or before the upgrade to version 10 is finished. From version 11, deleting a node does not release its lock, and is
+        rejected while a lock below the node is in use
       schema: {type: string, enum: [files]}
     Timeout:
       name: Lockservice-Timeout-Ms
       in: header
-      description: how long to wait for a leader and a reply; 5000 if it is missing. A `waitMs` is added
+      description: how long to wait for a leader and a response. Defaults to 5000. Any `waitMs` is added to this time
       schema: {type: integer, format: int64, minimum: 1, maximum: 60000}
     IfMatch:
       name: If-Match
       in: header
-      description: 'entity tags: delete only if one of them is still the version'
+      description: 'entity tags: delete only if one of them matches the current version'
       schema: {type: string}
     LastEventId:
       name: Last-Event-ID
       in: header
-      description: continues a stream after the event with this `id`. Browsers send it themselves
+      description: resumes a stream after the event with this `id`. Browsers send it automatically
       schema: {type: string}
 
   responses:
     Problem:
       description: >-
-        Any request can be refused with 400 `bad-request` or `bad-name`, 401 `unauthenticated`, 403 `permission-denied`, 404
-        `not-found`, 405 `method-not-allowed`, 406 `not-acceptable`, 410 `session-expired`, 412 `sequencer-invalid`, 413
-        `content-too-large`, 414 `uri-too-long`, 415 `unsupported-media-type`, 421 `wrong-cell` or `wrong-cell-id`,
-        422 `idempotency-mismatch`, 429
-        `quota-exceeded` or `rate-limited`, 431 `headers-too-large`, 500 `internal`, 503 `no-leader`, `timed-out`, `stopping`, `overloaded` or `too-stale`,
+        Any request can be rejected with 400 `bad-request` or `bad-name`, 401 `unauthenticated`, 403 `permission-denied`, 404 `not-found`,
+        405 `method-not-allowed`, 406 `not-acceptable`, 410 `session-expired`, 412 `sequencer-invalid`, 413 `content-too-large`, 414
+        `uri-too-long`, 415 `unsupported-media-type`, 421 `wrong-cell` or `wrong-cell-id`, 422 `idempotency-mismatch`, 429 `quota-exceeded`
+        or `rate-limited`, 431 `headers-too-large`, 500 `internal`, 503 `no-leader`, `timed-out`, `stopping`, `overloaded` or `too-stale`,
         and 507 `storage-full`.
       headers:
         Lockservice-Cacheable: {$ref: '#/components/headers/Cacheable'}
         Retry-After: {$ref: '#/components/headers/RetryAfter'}
         Allow:
-          description: 'of `method-not-allowed`: the methods that are allowed'
+          description: 'for `method-not-allowed`: the methods that are allowed'
           schema: {type: string}
         Lockservice-Outcome:
-          description: 'of `unauthenticated`: `unknown` if the credentials became invalid while a write waited. The write may have been done'
+          description: >-
+            for `unauthenticated`: `unknown` if the credentials became invalid while a write was waiting. The write may have been executed
           schema: {type: string}
         WWW-Authenticate:
-          description: 'of `unauthenticated`: `Bearer`'
+          description: 'for `unauthenticated`: `Bearer`'
           schema: {type: string}
         Upgrade:
-          description: 'of `upgrade-required`: `websocket`'
+          description: 'for `upgrade-required`: `websocket`'
           schema: {type: string}
         Sec-WebSocket-Version:
-          description: 'of `upgrade-required`: the version that works'
+          description: 'for `upgrade-required`: the supported version'
           schema: {type: string}
         Lockservice-Revision: {$ref: '#/components/headers/Revision'}
         Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -2295,7 +2314,7 @@ components:
             detail: "unknown field 'waitms'; known here: mode, waitMs, keepPlace, create, note, lockDelayMs, reclaim"
             field: waitms
     Done:
-      description: It is done. A repetition does no harm.
+      description: The request succeeded. It is safe to repeat.
       headers:
         Lockservice-Revision: {$ref: '#/components/headers/Revision'}
         Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -2358,14 +2377,14 @@ components:
       type: object
       additionalProperties: false
       properties:
-        client: {type: string, maxLength: 128, description: a name for operators}
+        client: {type: string, maxLength: 128, description: a display name for operators}
         leaseMs:
           type: integer
           format: int64
           minimum: 1000
           maximum: 86400000
           default: 12000
-          description: how long the session lives without a keep-alive. At most 60,000 with `cache`
+          description: the session's time to live without a keep-alive. At most 60,000 with `cache`
         metadata: {$ref: '#/components/schemas/Metadata'}
         cache: {type: boolean, default: false, description: whether the client caches what it reads}
     Metadata:
@@ -2383,8 +2402,8 @@ components:
           format: int64
           minimum: 0
           description: >-
-            the `seq` of the last event that you have processed, 0 before the first. Without it, each reply has all events, but `waitMs`
-            ends only for new ones
+            the `seq` of the last event that you have processed, or 0 before the first event. Without it, each response contains all events,
+            but only new events interrupt `waitMs`
     LockRequest:
       type: object
       additionalProperties: false
@@ -2395,11 +2414,12 @@ components:
           minimum: 1000
           maximum: 86400000
           description: >-
-            opens a session for this lock alone. It lives while the request waits, has this lease from the grant, and ends with the lock or
-            the refusal. A request with the same `Idempotency-Key` joins and renews that session while it lives, and asks anew afterwards.
-            So identical requests with one key share the lock. One with another `leaseMs`, `client`, `note`, `mode`, `lockDelayMs`, host or
-            actor gets 422
-        client: {type: string, maxLength: 128, description: 'only with `leaseMs`: a name for operators'}
+            opens a dedicated session for this lock. The session stays alive while the request waits, has this lease from the time of the
+            grant, and is closed when the lock is released or lost, or the request is rejected. A request with the same `Idempotency-Key`
+            joins and renews that session while it is alive, and counts as a new request afterwards. Identical requests with the same key
+            therefore share the lock. A request with that key but a different `leaseMs`, `client`, `note`, `mode`, `lockDelayMs`, host or
+            actor returns 422
+        client: {type: string, maxLength: 128, description: 'only with `leaseMs`: a display name for operators'}
         mode: {type: string, enum: [exclusive, shared], default: exclusive}
         waitMs:
           type: integer
@@ -2407,21 +2427,22 @@ components:
           minimum: 0
           maximum: 60000
           default: 0
-          description: how long to wait in the queue. The wait also ends if the client disconnects
+          description: how long to wait in the queue. The wait is cancelled if the client disconnects
         keepPlace:
           type: boolean
           default: false
           description: >-
-            keeps the queue entry when the wait ends. If the credentials become invalid, it stays for one second, so that you can ask
-            again with new ones. With `leaseMs` it needs an `Idempotency-Key`, and stays for 10 s, or the lease if that is shorter
+            keeps the queue entry after the wait is over. If the credentials become invalid, the entry is kept for one second, so that you
+            can retry with new credentials. With `leaseMs`, it requires an `Idempotency-Key`, and the entry is kept for 10 s, or for the
+            lease if that is shorter
         create:
           type: string
           enum: [ephemeral, permanent, never]
           default: ephemeral
           description: >-
-            what to do if there is no such node: create a file that is deleted once nobody holds the lock or waits for it, create
-            one that stays, or refuse
-        note: {type: string, maxLength: 256, description: for operators}
+            what to do if the node does not exist: create a file that is deleted once nobody holds the lock or waits for it, create a
+            permanent file, or reject the request
+        note: {type: string, maxLength: 256, description: a note for operators}
         lockDelayMs:
           type: integer
           format: int64
@@ -2429,14 +2450,14 @@ components:
           maximum: 60000
           default: 0
           description: >-
-            for how long nobody gets the lock after the session of its holder has expired. Waiters keep their positions. A change of
-            leader starts the delay again, and a forced release ends it
+            how long nobody can acquire the lock after its holder's session has expired. Waiters keep their positions. A leader change
+            restarts the delay, and a forced release cancels it
         reclaim:
           type: string
           maxLength: 4096
           description: >-
-            the sequencer of an expired session of the same client, which gets its lock back at once. It gets a new token. The new session
-            needs the same principal and the same `client`, which must not be empty
+            the sequencer of an expired session of the same client. The client reacquires its lock immediately, with a new token. The new
+            session must have the same principal and the same `client`, which must not be empty
     SequencerRequest:
       type: object
       additionalProperties: false
@@ -2448,11 +2469,11 @@ components:
       additionalProperties: false
       properties:
         kind: {type: string, enum: [directory], default: directory}
-        ephemeral: {type: boolean, default: false, description: the directory is deleted when the session ends}
+        ephemeral: {type: boolean, default: false, description: the directory is deleted when the session expires or is closed}
         parents:
           type: boolean
           default: false
-          description: creates missing directories above, and accepts a directory that exists
+          description: creates missing parent directories, and succeeds if the directory already exists
     AclRequest:
       type: object
       additionalProperties: false
@@ -2484,22 +2505,25 @@ components:
           minimum: 0
           maximum: 3153600000000
           default: 0
-          description: how long a version stays after it was replaced; 0 for no limit
+          description: how long a version is retained after it was replaced; 0 for no limit
     RollbackRequest:
       type: object
       additionalProperties: false
-      description: It needs either `revision` or `time`.
+      description: Requires either `revision` or `time`.
       properties:
-        revision: {type: integer, format: int64, minimum: 0, description: goes back to just after this revision}
-        time: {type: string, format: date-time, description: goes back to this time. One that a wrong clock has made uncertain gets `400`}
+        revision: {type: integer, format: int64, minimum: 0, description: restores the state just after this revision}
+        time:
+          type: string
+          format: date-time
+          description: restores the state at this time. Returns `400` if an incorrect clock has made that time uncertain
         dryRun: {type: boolean, default: false, description: only lists the changes}
         unchangedSince:
           type: integer
           format: int64
           minimum: 0
-          description: refuses to undo a change after this revision. Send the `revision` of the dry run
+          description: rejects the rollback if it would undo a change made after this revision. Send the `revision` of the dry run
         inParts: {type: boolean, default: false, description: allows a rollback that needs several requests and so is not atomic}
-        after: {type: string, description: 'with `inParts`: the `next` of the part before'}
+        after: {type: string, description: 'with `inParts`: the `next` value of the previous part'}
     HandleRequest:
       type: object
       additionalProperties: false
@@ -2509,7 +2533,7 @@ components:
         modes:
           type: array
           uniqueItems: true
-          description: what the handle is for; `read` if it is missing
+          description: the operations that the handle allows. Defaults to `read`
           items: {type: string, enum: [read, write, lock, change-acl]}
         events:
           type: array
@@ -2523,13 +2547,13 @@ components:
           minimum: 0
           maximum: 60000
           default: 0
-          description: the lock-delay of locks that are acquired through the handle without one of their own
+          description: the lock-delay of locks that are acquired through the handle and do not specify their own
     NodeCreation:
       type: object
       description: creates the node if it does not exist
       additionalProperties: false
       properties:
-        must: {type: boolean, default: false, description: refuses to open a node that exists}
+        must: {type: boolean, default: false, description: rejects the request if the node already exists}
         kind: {type: string, enum: [file, directory], default: file}
         ephemeral: {type: boolean, default: false}
         content: {type: string, description: text}
@@ -2558,8 +2582,8 @@ components:
       properties:
         name: {type: string, maxLength: 16384, description: the node}
         exists: {type: boolean, description: whether the node exists}
-        instance: {type: integer, format: int64, minimum: 0, description: the node is still this one}
-        contentGeneration: {type: integer, format: int64, minimum: 0, description: the content is still this one}
+        instance: {type: integer, format: int64, minimum: 0, description: the node still has this instance number}
+        contentGeneration: {type: integer, format: int64, minimum: 0, description: the content still has this generation}
         sequencer: {type: string, maxLength: 4096, description: the lock grant is valid}
         session: {type: string, maxLength: 64, description: the session is alive}
         epoch: {type: integer, format: int64, minimum: 0, description: the leader has not changed}
@@ -2568,15 +2592,16 @@ components:
           format: int64
           minimum: 0
           description: >-
-            the new sequence number of the request's session if all guards hold. It keeps pipelined writes in order. The number starts at
-            0, and advances even if an operation fails. Without `from`, this guard always holds. The leader announces such a write to all
-            replicas at once
+            the new sequence number of the request's session if all guards hold. It keeps pipelined writes in order. The number starts at 0,
+            and advances even if an operation fails. Without `from`, this guard always holds. The leader announces such a write to all
+            replicas immediately
         from: {type: integer, format: int64, minimum: 0, description: 'with `turn`: the session''s sequence number is at least this, and less than `turn`'}
     Operation:
       type: object
       description: >-
         `create` creates a file below an existing node. `update` replaces the content of an existing file, or sets `attributes`. `expect`
-        fails with `412` unless the node has the given counters or attribute; unlike a guard, it sees the operations before it.
+        fails with `412` unless the node has the given counters or attribute; unlike a guard, it sees the effects of the preceding
+        operations.
       additionalProperties: false
       required: [op, name]
       properties:
@@ -2585,26 +2610,35 @@ components:
         content: {type: string, description: 'for `write`, `create` and `update`: text'}
         contentBase64: {type: string, contentEncoding: base64, description: the same for bytes}
         parents: {type: boolean, description: 'for `write`: creates missing directories'}
-        ephemeral: {type: boolean, description: 'for `write`: a new file is deleted when the session ends'}
-        mode: {type: string, enum: [exclusive, shared], description: 'for `acquire`, `exclusive` if it is missing'}
-        sequential: {type: boolean, description: 'for `create`: appends to the name how many children the parent has had, in ten digits. The parent must not be the root'}
+        ephemeral: {type: boolean, description: 'for `write`: a new file is deleted when the session expires or is closed'}
+        mode: {type: string, enum: [exclusive, shared], description: for `acquire`. Defaults to `exclusive`}
+        sequential:
+          type: boolean
+          description: >-
+            for `create`: appends the number of children that the parent has ever had to the name, as ten digits. The parent must not be the
+            root
         lifetime:
           type: string
           enum: [permanent, session, until-empty]
           description: >-
-            for `create`, `permanent` if it is missing. An `until-empty` file is deleted a while after its last child, unless it has its
-            own ACLs in a cell with strict ACLs
+            for `create`. Defaults to `permanent`. An `until-empty` file is deleted some time after its last child is deleted, unless it has
+            its own ACLs in a cell with strict ACLs
         attributes: {$ref: '#/components/schemas/Attributes'}
         contentWrites: {type: integer, format: int64, minimum: 0, description: 'for `expect`: the count in the ledger. A znode also matches modulo 2^32 - 1'}
         attributeWrites: {type: integer, format: int64, minimum: 0, description: 'for `expect`: the count in the ledger. A znode also matches modulo 2^32 - 1'}
-        attribute: {type: string, maxLength: 64, description: 'for `expect`: if the node has this attribute, one of its words is in `oneOf`. Its word `range:a00:a7f` stands for all words of that length from `a00` to `a7f`'}
+        attribute:
+          type: string
+          maxLength: 64
+          description: >-
+            for `expect`: if the node has this attribute, one of the attribute's words must be in `oneOf`. The word `range:a00:a7f` stands
+            for all words of that length from `a00` to `a7f`
         oneOf: {type: array, maxItems: 64, items: {type: string}}
     Attributes:
       type: object
       description: >-
-        strings that the cell does not interpret, with 8,192 characters in all, or 65,536 for a znode. In `update`, an empty string
-        removes its attribute. They count towards a transaction's read limit with each `read`, `write` and `update`, but not towards the
-        quotas on contents
+        strings that the cell does not interpret, with at most 8,192 characters in total, or 65,536 for a znode. In `update`, an empty
+        string removes its attribute. They count towards a transaction's read limit with each `read`, `write` and `update`, but not towards
+        the content quotas
       maxProperties: 16
       additionalProperties: {type: string}
     InstanceRequest:
@@ -2628,7 +2662,7 @@ components:
           format: int64
           minimum: 1000
           maximum: 86400000
-          description: in place of a session. The instance stays for this long after each such request
+          description: an alternative to a session. The instance stays registered for this long after each such request
     InstanceStatus:
       type: string
       enum: [up, down, draining]
@@ -2637,24 +2671,24 @@ components:
       type: object
       additionalProperties: false
       description: >-
-        How the cell checks the instance. It needs exactly one of `http`, `https`, `grpc`, `grpcs` and `tcp`. Register again to change it.
-        It then runs at once, and the status stays unless its target has changed.
+        How the cell checks the instance. Requires exactly one of `http`, `https`, `grpc`, `grpcs` and `tcp`. Register again to change the
+        check. It then runs immediately, and the status is kept unless the check's target has changed.
 
 
-        A check goes only to the instance's own address. It follows no redirect, skips interim replies, and ignores the body. The final
-        status must come within 16 KiB and 128 lines or HTTP/2 frames, and with TLS within 64 KiB and 128 records. An attempt without a
-        reply fails only if no replica succeeds and a second one confirms the silence, unless no other running replica may check that
-        address. After three attempts in a row that cannot be run or confirmed, the check is `skipped`. Without credentials, each service
-        has a share of the leader's attempts and connections.
+        A check connects only to the instance's own address. It does not follow redirects, skips interim responses, and ignores the body.
+        The final status must arrive within 16 KiB and 128 lines or HTTP/2 frames, and with TLS within 64 KiB and 128 records. An attempt
+        without a response fails only if no replica succeeds and a second replica also gets no response, unless no other running replica may
+        check that address. After three consecutive attempts that cannot be run or confirmed, the check is `skipped`. Without credentials,
+        each service gets a share of the leader's attempts and connections.
 
 
-        An attempt tries up to 32 allowed addresses of a host, and starts the next after at most 250 ms of silence. It fails if the name
-        does not exist or has no allowed address. A replica uses the servers and search domains of `/etc/resolv.conf`, and takes `ndots:0`
-        as `ndots:1`. It caches an answer for 30 s, or until an attempt does not pass. If DNS gives no address within a second, the
-        attempt uses the last known ones, or is skipped. A replica forgets them when it becomes the leader, or has not checked the
-        instance for three times the sum of `intervalMs`, `timeoutMs` and 1 s.
+        An attempt tries up to 32 allowed addresses of a host, and starts on the next address after at most 250 ms without a response. It
+        fails if the name does not exist or has no allowed address. A replica uses the servers and search domains of `/etc/resolv.conf`, and
+        treats `ndots:0` as `ndots:1`. It caches a DNS response for 30 s, or until an attempt does not pass. If DNS returns no address
+        within a second, the attempt uses the last known addresses, or is skipped. A replica discards those addresses when it becomes the
+        leader, or has not checked the instance for three times the sum of `intervalMs`, `timeoutMs` and 1 s.
       properties:
-        http: {type: string, maxLength: 256, description: a path that must answer a GET with a status from 200 to 299}
+        http: {type: string, maxLength: 256, description: a path that must respond to a GET with a status from 200 to 299}
         https: {type: string, maxLength: 256, description: 'the same over TLS, with any certificate'}
         grpc: {type: string, maxLength: 256, description: "a service that gRPC's health protocol must report as SERVING; empty for the whole server"}
         grpcs: {type: string, maxLength: 256, description: 'the same over TLS, with any certificate'}
@@ -2668,21 +2702,25 @@ components:
             headers to send, such as `Host`. Only operators and the principal that registers them can read the values. `Host` also sets
             the name for SNI. Not for `tcp`
         headerNames: {type: array, readOnly: true, description: the names of those headers, items: {type: string}}
-        port: {type: integer, minimum: 1, maximum: 65535, description: by default that of the instance}
+        port: {type: integer, minimum: 1, maximum: 65535, description: defaults to the port of the instance}
         intervalMs: {type: integer, minimum: 500, maximum: 3600000, default: 5000}
         timeoutMs:
           type: integer
           minimum: 100
           maximum: 30000
           default: 2000
-          description: from connecting to the reply, without the lookup of the host, a wait for the start, or a pause of the replica
-        passes: {type: integer, minimum: 1, maximum: 100, default: 1, description: 'in a row, until the instance is up'}
+          description: >-
+            the time limit from connecting to the response. It excludes the DNS lookup, any wait before the attempt starts, and pauses of
+            the replica
+        passes: {type: integer, minimum: 1, maximum: 100, default: 1, description: consecutive passes before the instance is up}
         failures:
           type: integer
           minimum: 1
           maximum: 100
           default: 2
-          description: in a row, until the instance is down. The `reason` changes once as many attempts in a row have had the new one
+          description: >-
+            consecutive failures before the instance is down. The `reason` changes once the same number of consecutive attempts have had the
+            new reason
         removeAfterMs:
           type: integer
           format: int64
@@ -2690,8 +2728,8 @@ components:
           maximum: 31536000000
           default: 86400000
           description: >-
-            the cell removes an instance without a session that is down for this long. A restart of the cell restarts this time, and a
-            drain stops it
+            the cell removes an instance without a session after it has been down for this long. A restart of the cell resets this timer,
+            and a drain stops it
     DrainRequest:
       type: object
       additionalProperties: false
@@ -2712,9 +2750,9 @@ components:
         host: {type: string, maxLength: 255}
         bus: {type: integer, minimum: 1, maximum: 65535, description: the port for other replicas}
         http: {type: integer, minimum: 1, maximum: 65535, description: the port for clients}
-        observer: {type: boolean, default: false, description: the replica gets no vote. Needs a finished upgrade}
+        observer: {type: boolean, default: false, description: the replica does not vote. Requires a finished upgrade}
 
-    # Replies. Later versions may add fields, and values to each x-extensible-enum.
+    # Responses. Later versions may add fields, and values to each x-extensible-enum.
     OpenedSession:
       type: object
       required: [session, client, leaseMs, remainingMs, epoch, cell, leader]
@@ -2730,7 +2768,7 @@ components:
           required: [replica, url]
           properties:
             replica: {type: integer}
-            url: {type: [string, 'null'], description: 'null from an observer, whose clients should stay there'}
+            url: {type: [string, 'null'], description: 'null from an observer, whose clients should stay connected to it'}
     Session:
       type: object
       required: [session, client, leaseMs, remainingMs, metadata]
@@ -2738,12 +2776,12 @@ components:
         session: {type: string}
         client: {type: string}
         principal: {type: [string, 'null'], description: the owner; null if it is anonymous or the cell has not recorded that}
-        host: {type: [string, 'null'], description: the name that the client gave for its machine}
+        host: {type: [string, 'null'], description: the host name that the client reported}
         address:
           type: [string, 'null']
           description: >-
             the address from which the session was opened. The cell ignores `X-Forwarded-For`. A lock shows `host` and `address` of its
-            first 1,000 holders and waiters to all who may read, acquire or free it, unless the replica lags
+            first 1,000 holders and waiters to everyone who may read, acquire or force-release it, unless the replica is lagging
         leaseMs: {type: integer, format: int64}
         remainingMs: {type: [integer, 'null'], format: int64}
         metadata: {$ref: '#/components/schemas/Metadata'}
@@ -2755,17 +2793,17 @@ components:
         next: {$ref: '#/components/schemas/Next'}
     Next:
       type: string
-      description: 'if there is more: send it as `after` to get the next page'
+      description: present if there are more results. Send it as `after` to get the next page
     SessionDetail:
       allOf:
         - $ref: '#/components/schemas/Session'
         - type: object
           required: [locks, waiting, ephemerals, handles]
           properties:
-            lockCount: {type: integer, description: in all pages}
-            waitingCount: {type: integer, description: in all pages}
-            ephemeralCount: {type: integer, description: in all pages}
-            handleCount: {type: integer, description: in all pages}
+            lockCount: {type: integer, description: the total across all pages}
+            waitingCount: {type: integer, description: the total across all pages}
+            ephemeralCount: {type: integer, description: the total across all pages}
+            handleCount: {type: integer, description: the total across all pages}
             next: {$ref: '#/components/schemas/Next'}
             locks: {type: array, items: {$ref: '#/components/schemas/HeldLock'}}
             waiting:
@@ -2805,14 +2843,15 @@ components:
         events:
           type: array
           description: >-
-            up to 100 events that the session has not acknowledged. A reply also ends at about 64 KiB, and has up to 4 KiB of contents
+            up to 100 events that the session has not acknowledged. A response is also limited to about 64 KiB, and includes up to 4 KiB of
+            file contents
           items: {$ref: '#/components/schemas/SessionEvent'}
     SessionEvent:
       type: object
-      description: A change that a handle of the session has asked for, or one of the types that are only for sessions.
+      description: A change that one of the session's handles has subscribed to, or an event type that exists only for sessions.
       required: [seq, type]
       properties:
-        seq: {type: integer, format: int64, description: 'grows with each event of the session, and may have gaps'}
+        seq: {type: integer, format: int64, description: 'increases with each event of the session, and may have gaps'}
         type:
           type: string
           description: >-
@@ -2828,14 +2867,14 @@ components:
         time: {type: string, format: date-time, description: as in `Event`}
         principal: {type: string, description: as in `Event`}
         client: {type: string, description: as in `Event`}
-        content: {type: string, description: 'the new content of a small file, if it is UTF-8. May be missing: read the file then'}
+        content: {type: string, description: 'the new content of a small file, if it is UTF-8. If it is omitted, read the file'}
         contentBase64: {type: string, format: byte, description: the same for other content}
         reason: {$ref: '#/components/schemas/InvalidReason'}
-        epoch: {type: integer, format: int64, description: of `leader-changed`}
-        count: {type: integer, format: int64, description: 'of `events-dropped`: how many'}
+        epoch: {type: integer, format: int64, description: for `leader-changed`}
+        count: {type: integer, format: int64, description: 'for `events-dropped`: the number of dropped events'}
     InvalidReason:
       type: string
-      description: why a lock grant is no longer valid. `superseded` means that the lock was granted again since
+      description: why a lock grant is no longer valid. `superseded` means that the lock has since been granted again
       x-extensible-enum: [released, superseded, session-ended, node-deleted]
     Grant:
       type: object
@@ -2848,24 +2887,31 @@ components:
         token:
           type: integer
           format: int64
-          description: grows with every grant of the cell. A resource that remembers the largest one can refuse a former holder
+          description: >-
+            the fencing token, which increases with every grant in the cell. A resource that stores the largest token can reject a former
+            holder
         lockGeneration: {type: integer, format: int64}
-        instance: {type: integer, format: int64, description: of the node. It stays if the lock outlasts a deletion}
+        instance:
+          type: integer
+          format: int64
+          description: the instance number of the node. It is unchanged if the lock survives a deletion
         leaseRemainingMs: {type: [integer, 'null'], format: int64}
-        traceId: {type: string, description: of the request that got the lock}
+        traceId: {type: string, description: the trace id of the request that acquired the lock}
         leaseMs: {type: integer, format: int64, description: 'only if the request had it, like the next three fields'}
         waitedMs:
           type: integer
           format: int64
-          description: how long the request took at the replica. The lock lasts for this plus `leaseRemainingMs` from when you sent the request
-        renew: {type: string, description: a path. `POST` there renews the lease. It gets 410 once the lock is lost}
-        release: {type: string, description: a path. `DELETE` there releases the lock}
+          description: >-
+            how long the request took on the replica. The lock is valid for this time plus `leaseRemainingMs`, measured from when you sent
+            the request
+        renew: {type: string, description: 'a path. A `POST` to it renews the lease, or returns 410 once the lock is lost'}
+        release: {type: string, description: a path. A `DELETE` to it releases the lock}
     Queued:
       type: object
       required: [queued, position]
       properties:
         queued: {type: boolean}
-        position: {type: integer, description: 1 for the next one}
+        position: {type: integer, description: 1 for the head of the queue}
         session: {type: string, description: only if the request had `leaseMs`}
         release: {type: string, description: with `session`. `DELETE` at this path leaves the queue}
     Released:
@@ -2882,13 +2928,16 @@ components:
       required: [name, mode, lockGeneration, holders, waiters, delayRemainingMs]
       properties:
         name: {type: string}
-        holderCount: {type: integer, description: also those that `entries` leaves out}
-        waiterCount: {type: integer, description: also those that `entries` leaves out}
+        holderCount: {type: integer, description: including those that `entries` omits}
+        waiterCount: {type: integer, description: including those that `entries` omits}
         mode: {type: string, enum: [free, exclusive, shared]}
         lockGeneration: {type: integer, format: int64}
         holders: {type: array, items: {$ref: '#/components/schemas/Holder'}}
         waiters: {type: array, items: {$ref: '#/components/schemas/Waiter'}}
-        delayRemainingMs: {type: [integer, 'null'], format: int64, description: for how long nobody gets the lock}
+        delayRemainingMs:
+          type: [integer, 'null']
+          format: int64
+          description: the remaining lock-delay, during which nobody can acquire the lock
     Holder:
       type: object
       required: [session, client, mode, token, heldMs, note]
@@ -2901,7 +2950,7 @@ components:
         token: {type: integer, format: int64}
         heldMs: {type: [integer, 'null'], format: int64}
         note: {type: string}
-        traceId: {type: string, description: of the request that got the lock}
+        traceId: {type: string, description: the trace id of the request that acquired the lock}
     Waiter:
       type: object
       required: [session, client, mode, waitedMs]
@@ -2963,15 +3012,21 @@ components:
         childCount: {type: integer}
         createdRevision: {type: integer, format: int64}
         modifiedRevision: {type: integer, format: int64}
-        createdAt: {type: [string, 'null'], format: date-time, description: null if the cell recorded no times then}
-        modifiedAt: {type: [string, 'null'], format: date-time, description: the last write of the content or else the creation}
-        modifiedBy: {type: [string, 'null'], description: the principal that did so; null if unknown or if you may not read the node}
+        createdAt: {type: [string, 'null'], format: date-time, description: null if the cell did not record times at that point}
+        modifiedAt:
+          type: [string, 'null']
+          format: date-time
+          description: when the content was last written, or otherwise when the node was created
+        modifiedBy:
+          type: [string, 'null']
+          description: the principal that made that change; null if unknown or if you may not read the node
         ledger: {$ref: '#/components/schemas/Ledger'}
     Ledger:
       type: object
       description: >-
-        Attributes and change counters. A node has them from the first `create` or `update` of itself, or `create` of a child. Missing if
-        you may not read the node. The event of the node's deletion has its last stat. The files of ACLs and services have no ledgers.
+        Attributes and change counters. A node has a ledger from the first `create` or `update` of the node, or the first `create` of a
+        child. Omitted if you may not read the node. The node's deletion event contains its last stat. The files of ACLs and services have
+        no ledgers.
       required: [contentRevision, childRevision, contentWrites, attributeWrites, childrenCreated, untilEmpty, attributes]
       properties:
         contentRevision: {type: integer, format: int64, description: the revision that last wrote the content}
@@ -2979,7 +3034,7 @@ components:
         contentWrites: {type: integer, format: int64, description: how often the content was replaced}
         attributeWrites: {type: integer, format: int64, description: how often the attributes changed without the content}
         childrenCreated: {type: integer, format: int64, description: the number of the next sequential child}
-        untilEmpty: {type: boolean, description: whether the cell deletes the node a while after its last child}
+        untilEmpty: {type: boolean, description: whether the cell deletes the node some time after its last child is deleted}
         attributes: {$ref: '#/components/schemas/Attributes'}
     Node:
       description: the metadata of a node, and its content if you asked for it
@@ -3002,14 +3057,14 @@ components:
       properties:
         stat: {$ref: '#/components/schemas/Stat'}
         descendants: {type: array, items: {$ref: '#/components/schemas/Descendant'}}
-        next: {type: [string, 'null'], description: 'the `after` of the next page, also if this one is empty; null on the last page'}
+        next: {type: [string, 'null'], description: 'the `after` of the next page, even if this one is empty; null on the last page'}
     Descendant:
       description: a node in a tree
       allOf:
         - $ref: '#/components/schemas/Node'
         - type: object
           properties:
-            readable: {type: boolean, default: true, description: false if you get neither its content nor what is below it}
+            readable: {type: boolean, default: true, description: false if neither its content nor its descendants are returned to you}
     Acls:
       type: object
       required: [read, write, change, aclGeneration]
@@ -3046,14 +3101,19 @@ components:
           items: {$ref: '#/components/schemas/NamedAcls'}
         acls: {type: array, items: {$ref: '#/components/schemas/AclListing'}}
         complete: {type: boolean, description: 'false if there are more than 1,000 such nodes, or more than 4 MiB of ACLs'}
-        replica: {type: integer, description: 'the replica that was asked; `open`, `hashes` and `withoutProof` are its own'}
+        replica:
+          type: integer
+          description: the replica that received the request; `open`, `hashes` and `withoutProof` are specific to it
         hashes:
           type: object
-          description: A hash of the operators, tokens, JWT keys and revoked certificates, by configuration key. All replicas should have the same.
+          description: >-
+            A hash of the operators, tokens, JWT keys and revoked certificates, by configuration key. All replicas should have the same
+            hashes.
           additionalProperties: {type: string}
         withoutProof:
           type: array
-          description: The last 100 callers without credentials since the replica has started, the newest first. Empty in a cell without authentication.
+          description: >-
+            The last 100 callers without credentials since the replica started, newest first. Empty in a cell without authentication.
           items: {$ref: '#/components/schemas/CallerWithoutProof'}
         warnings: {type: array, items: {$ref: '#/components/schemas/AclWarning'}}
     CallerWithoutProof:
@@ -3061,7 +3121,7 @@ components:
       required: [address, userAgent, requests, agoMs]
       properties:
         address: {type: string, description: 'its network address, or that of its proxy'}
-        userAgent: {type: [string, 'null'], description: the first 128 characters of its header User-Agent}
+        userAgent: {type: [string, 'null'], description: the first 128 characters of its User-Agent header}
         requests: {type: integer, format: int64}
         agoMs: {type: integer, format: int64, description: how long ago it made its last request}
     AclListing:
@@ -3089,7 +3149,7 @@ components:
       required: [granted, acl]
       properties:
         granted: {type: boolean}
-        acl: {type: [string, 'null'], description: the ACL that decides; null if there is none or the caller may not know it}
+        acl: {type: [string, 'null'], description: the ACL that applies; null if there is none or the caller may not see it}
     HistoryRule:
       type: object
       required: [name, versions, keepMs]
@@ -3107,13 +3167,13 @@ components:
       required: [rule, versions, next]
       properties:
         rule:
-          description: the rule that counts for the name
+          description: the rule that applies to the name
           oneOf: [{$ref: '#/components/schemas/HistoryRule'}, {type: 'null'}]
         versions: {type: array, items: {$ref: '#/components/schemas/Version'}}
-        next: {type: [string, 'null'], description: 'if there may be more, even after an empty page: send it as `after`'}
+        next: {type: [string, 'null'], description: 'set if there may be more results, even after an empty page. Send it as `after`'}
     Version:
       type: object
-      description: a version of a node, with the change that has made it
+      description: a version of a node, with the change that created it
       required: [name, change, kind, revision, time, principal, length, checksum, current, hasPrevious]
       properties:
         name: {type: string}
@@ -3121,19 +3181,19 @@ components:
         kind: {type: string, enum: [file, directory]}
         revision: {type: integer, format: int64}
         time: {type: [string, 'null'], format: date-time}
-        principal: {type: [string, 'null'], description: who has made the change; null if unknown}
+        principal: {type: [string, 'null'], description: who made the change; null if unknown}
         length: {type: integer, format: int64}
         checksum: {type: string}
         current: {type: boolean, description: whether this is the newest version of its name}
-        hasPrevious: {type: boolean, description: whether you can read what the name held before. That is at `revision` minus 1}
+        hasPrevious: {type: boolean, description: 'whether you can read the previous version, which is at `revision` minus 1'}
     Rollback:
       type: object
       required: [changes, count, transactions, revision, next]
       properties:
         changes: {type: array, items: {$ref: '#/components/schemas/RollbackChange'}, description: a dry run lists up to 1000}
-        count: {type: integer, description: 'the changes without `keep`: those of this request, or all in a dry run'}
-        transactions: {type: integer, description: 'those of this request, or all in a dry run'}
-        revision: {type: integer, format: int64, description: 'that of the write, or that of the cell if there was none'}
+        count: {type: integer, description: 'the number of changes other than `keep`: in this request, or in total for a dry run'}
+        transactions: {type: integer, description: 'the number of transactions: in this request, or in total for a dry run'}
+        revision: {type: integer, format: int64, description: 'the revision of the write, or of the cell if nothing was written'}
         next: {type: [string, 'null'], description: 'with `inParts`, if there may be more to do: send it as `after` with a new idempotency key'}
     RollbackChange:
       type: object
@@ -3143,9 +3203,9 @@ components:
         action:
           type: string
           enum: [create, update, delete, keep]
-          description: '`keep`: the node did not exist then, but its lock is in use, or it has children that stay'
+          description: '`keep`: the node did not exist then, but its lock is in use, or it has children that are kept'
         kind: {type: string, enum: [file, directory]}
-        revision: {type: integer, format: int64, description: 'in a dry run: that of the version that comes back'}
+        revision: {type: integer, format: int64, description: 'in a dry run: the revision of the version that would be restored'}
     OpenedHandle:
       type: object
       required: [handle, created, stat]
@@ -3162,8 +3222,8 @@ components:
     OperationResult:
       type: object
       description: >-
-        of `write`, `mkdir` and `read` the `stat`, and of `read` the content; of `acquire` the fields of a `Grant`; of `release`
-        `released`; of `delete` nothing
+        `write`, `mkdir` and `read` return the `stat`, and `read` also returns the content. `acquire` returns the fields of a `Grant`,
+        `release` returns `released`, and `delete` returns nothing
       properties:
         stat: {$ref: '#/components/schemas/Stat'}
         content: {type: string}
@@ -3176,13 +3236,13 @@ components:
         lockGeneration: {type: integer, format: int64}
         instance: {type: integer, format: int64}
         leaseRemainingMs: {type: [integer, 'null'], format: int64}
-        traceId: {type: string, description: of the request that got the lock}
+        traceId: {type: string, description: the trace id of the request that acquired the lock}
         released: {type: boolean}
     EventType:
       type: string
       description: >-
-        `lock-requested` means that a session did not get the lock at once. `session-expired` is sent only with `recursive` for the root,
-        and names its `client` only to operators.
+        `lock-requested` means that a session did not acquire the lock immediately. `session-expired` is sent only with `recursive` on the
+        root, and includes its `client` only for operators.
       x-extensible-enum:
         - node-created
         - content-changed
@@ -3203,8 +3263,8 @@ components:
         stat: {$ref: '#/components/schemas/Stat'}
         session: {type: string}
         token: {type: integer, format: int64}
-        time: {type: string, format: date-time, description: missing if the cell recorded no times then}
-        principal: {type: string, description: who caused it; missing if the cell did}
+        time: {type: string, format: date-time, description: omitted if the cell did not record times at that point}
+        principal: {type: string, description: who caused the event; omitted if the cell itself did}
         client: {type: string, description: the display name of the session}
         content: {type: string, description: what was written; only on request and if the file still has it}
         contentBase64: {type: string, contentEncoding: base64, description: instead of `content` if that is not UTF-8 or has more than 1 MiB}
@@ -3231,7 +3291,8 @@ components:
         drained: {type: boolean, description: true if an operator or its team has drained it}
         verdicts:
           type: object
-          description: The first of these that is not up gives the `status`. Missing in replies that have only instances that are up.
+          description: >-
+            The first verdict that is not up determines the `status`. Omitted in responses that contain only instances that are up.
           required: [drain, program, check]
           properties:
             drain: {oneOf: [{$ref: '#/components/schemas/Drain'}, {type: 'null'}]}
@@ -3258,8 +3319,10 @@ components:
           required: [by, operator, address]
           properties:
             id: {type: string, description: only in the `drains` of a service}
-            teamReason: {type: [string, 'null'], description: the reason of a team's drain that comes back when this one of an operator is undone}
-            by: {type: [string, 'null'], description: the principal that has written the drain last}
+            teamReason:
+              type: [string, 'null']
+              description: the reason of a team's drain that takes effect again when this operator's drain is undone
+            by: {type: [string, 'null'], description: the principal that last wrote the drain}
             operator: {type: boolean, description: whether only operators may undo it}
             address: {type: [string, 'null'], description: where the instance was when it was drained}
     StillDrained:
@@ -3274,7 +3337,9 @@ components:
       properties:
         time: {type: string, format: date-time}
         source: {type: string, enum: [registration, drain, program, check]}
-        status: {type: [string, 'null'], description: 'what the source says from then on; null if the instance, its drain or its check is gone'}
+        status:
+          type: [string, 'null']
+          description: the status that the source reports from then on; null if the instance, its drain or its check was removed
         reason: {type: string}
     InstanceReport:
       type: object
@@ -3287,12 +3352,12 @@ components:
         headers:
           type: [object, 'null']
           additionalProperties: {type: string}
-          description: the headers of the check, for operators and the principal that has registered them
+          description: the headers of the check, for operators and the principal that registered them
         changes:
           type: array
           description: >-
-            up to 20 changes that this replica has seen, the newest first. A restart loses them. If a verdict changes twice within one
-            step, or while the replica catches up from a checkpoint, the replica sees only the result
+            up to 20 changes that this replica has seen, newest first. They are lost on restart. If a verdict changes twice within one step,
+            or while the replica catches up from a checkpoint, the replica sees only the result
           items: {$ref: '#/components/schemas/InstanceChange'}
         revision: {type: integer, format: int64}
     RegisteredInstance:
@@ -3314,7 +3379,7 @@ components:
     Service:
       type: object
       required: [service, revision]
-      description: Has `instances`, unless the request has asked for `changes`.
+      description: Contains `instances`, unless the request asked for `changes`.
       properties:
         service: {type: string}
         instances: {type: array, items: {$ref: '#/components/schemas/Instance'}}
@@ -3323,10 +3388,12 @@ components:
         absentDrains: {type: array, description: 'with `status=any`, the drained ids that are not registered now', items: {type: string}}
         drains: {type: array, description: 'with `status=any`, the drains of those ids', items: {$ref: '#/components/schemas/Drain'}}
         exists: {type: boolean, description: 'with `status=any`, whether the service has a directory. Without one, its name may be mistyped'}
-        retired: {type: boolean, description: 'with `status=any`, whether only old drains are left of the service, so that it is not down'}
+        retired:
+          type: boolean
+          description: with `status=any`, whether only old drains remain of the service, so that it does not count as down
         departures:
           type: array
-          description: with `status=any`, up to 20 instances that have left, the latest first. Each replica keeps them in its memory
+          description: with `status=any`, up to 20 instances that have left, newest first. Each replica keeps them in memory
           items: {$ref: '#/components/schemas/Departure'}
         departuresSince: {type: string, format: date-time, description: 'with `status=any`, the time since which `departures` is complete'}
         revision: {type: integer, format: int64, description: send it as the next `since`}
@@ -3341,7 +3408,7 @@ components:
           type: string
           description: >-
             the first that applies of `drained` (it was draining), `expired` (its lease expired), `failed` (it was down) and `deregistered`
-        reason: {type: string, description: for people}
+        reason: {type: string, description: a human-readable explanation}
     Services:
       type: object
       required: [services, revision]
@@ -3365,7 +3432,7 @@ components:
         up: {type: integer}
         down: {type: integer}
         draining: {type: integer}
-        retired: {type: boolean, description: 'true if only old drains are left of the service, so that it is not down'}
+        retired: {type: boolean, description: 'true if only old drains remain of the service, so that it does not count as down'}
     PrometheusTargets:
       type: object
       required: [targets, labels]
@@ -3377,10 +3444,10 @@ components:
       required: [tag, leader, replicas]
       properties:
         tag: {type: string, description: changes with the list}
-        leader: {type: [integer, 'null'], description: the id of the replica that leads}
+        leader: {type: [integer, 'null'], description: the id of the leader}
         replicas:
           type: array
-          description: the members that any client may use. Observers are left out
+          description: the members that any client may use. Observers are excluded
           items:
             type: object
             required: [id, host, http]
@@ -3389,7 +3456,7 @@ components:
               host: {type: string}
               http: {type: integer, description: the port for clients}
         observerCount: {type: integer, description: the number of observers in the cell}
-        observer: {type: boolean, description: the replica that got this request is an observer}
+        observer: {type: boolean, description: whether the replica that received this request is an observer}
     Cell:
       type: object
       required:
@@ -3413,17 +3480,19 @@ components:
         id: {type: [string, 'null'], description: 'the id of the cell, as in the header `Lockservice-Cell-Id`'}
         epoch: {type: integer, format: int64}
         revision: {type: integer, format: int64}
-        leader: {type: [integer, 'null'], description: the id of the replica that leads}
+        leader: {type: [integer, 'null'], description: the id of the leader}
         replica: {type: integer, description: the id of the replica whose view this is}
-        version: {type: string, description: the version of the replica that sent the reply}
+        version: {type: string, description: the version of the replica that sent the response}
         open: {type: boolean, description: whether callers without credentials may do everything}
         identities: {type: boolean, description: whether callers can authenticate}
         strictAcls: {type: boolean, description: 'whether the cell has strict ACLs, see `POST /v1/acl-check/strict`'}
         closed: {type: boolean, deprecated: true, description: the old name of `strictAcls`}
-        faultTolerance: {type: [integer, 'null'], description: 'any that many replicas may stop, the leader included, and the cell still writes'}
-        level: {type: [integer, 'null'], description: the cluster version that every member was known to run. It never falls}
+        faultTolerance:
+          type: [integer, 'null']
+          description: how many replicas can fail, whichever they are and including the leader, while the cell still accepts writes
+        level: {type: [integer, 'null'], description: the cluster version that every member was known to run. It never decreases}
         oldestVersion: {type: [integer, 'null'], description: the oldest version that a member may run}
-        heldBack: {type: [string, 'null'], description: what keeps the cell from using every feature}
+        heldBack: {type: [string, 'null'], description: what prevents the cell from using every feature}
         maxBodyBytes: {type: integer, description: the largest JSON body that the replica accepts}
         uncheckedInstances: {type: integer, description: the instances whose check no replica can run}
         maxContentBytes: {type: integer, description: the largest content of a file that the replica accepts. A znode can always have 1 MiB}
@@ -3441,19 +3510,19 @@ components:
         http: {type: integer, description: the port for clients}
         incarnation: {type: [string, 'null'], description: identifies its data}
         role: {type: string, x-extensible-enum: [leader, follower, learner, observer]}
-        reachable: {type: [boolean, 'null'], description: null if a follower tells of another follower}
+        reachable: {type: [boolean, 'null'], description: null if a follower reports on another follower}
         chosenSlot: {type: [integer, 'null'], format: int64}
         appliedSlot: {type: [integer, 'null'], format: int64}
         lagSlots: {type: [integer, 'null'], format: int64, description: how far it is behind}
         lastHeardMs: {type: [integer, 'null'], format: int64}
         diskLow: {type: boolean, description: whether its disk is full or nearly full}
         version: {type: [integer, 'null'], description: the version of its messages and commands}
-        refusal: {type: [string, 'null'], description: why the cell refuses it}
-        problem: {type: [string, 'null'], description: 'why the cell cannot count on it, in words that follow "replica N"'}
-        priority: {type: [integer, 'null'], description: the replica with the highest one is the preferred leader}
+        refusal: {type: [string, 'null'], description: why the cell rejects this replica}
+        problem: {type: [string, 'null'], description: 'why the cell cannot rely on this replica, phrased to follow "replica N"'}
+        priority: {type: [integer, 'null'], description: the replica with the highest priority is the preferred leader}
         hears:
           type: array
-          description: Whether it hears each other replica. Empty if nothing is known, as with a leader before version 9.
+          description: Whether this replica receives messages from each other replica. Empty if unknown, as with a leader before version 9.
           items: {$ref: '#/components/schemas/ReplicaLink'}
     ReplicaLink:
       type: object
@@ -3461,7 +3530,7 @@ components:
       properties:
         replica: {type: integer, description: the id of the sender}
         heard: {type: boolean, description: whether its messages arrive}
-        roundTripMs: {type: [integer, 'null'], description: 'the last round trip, `null` unless both replicas hear each other'}
+        roundTripMs: {type: [integer, 'null'], description: 'the last round-trip time, or `null` unless messages arrive in both directions'}
     History:
       type: object
       required: [replica, intervalMs, samples]
@@ -3475,14 +3544,14 @@ components:
       properties:
         at: {type: integer, format: int64, description: 'the start, in milliseconds since 1970'}
         requests: {type: integer, format: int64}
-        failed: {type: integer, format: int64, description: those whose status is 500 or more}
-        p50Ms: {type: [number, 'null'], description: half of the answers took at most this long}
-        p99Ms: {type: [number, 'null'], description: 99 % of the answers took at most this long}
+        failed: {type: integer, format: int64, description: the requests with a status of 500 or higher}
+        p50Ms: {type: [number, 'null'], description: the median response time}
+        p99Ms: {type: [number, 'null'], description: the 99th percentile of the response time}
     Leader:
       type: object
       required: [leader]
       properties:
-        leader: {type: [integer, 'null'], description: the id of the replica that leads}
+        leader: {type: [integer, 'null'], description: the id of the leader}
     Caller:
       type: object
       required: [principal, operator, proof, remainingMs]
@@ -3490,29 +3559,32 @@ components:
         principal: {type: string}
         operator: {type: boolean}
         proof: {type: string, x-extensible-enum: [none, certificate, token, jwt]}
-        remainingMs: {type: [integer, 'null'], format: int64, description: 'how long the credentials are still valid, `null` for ever'}
+        remainingMs:
+          type: [integer, 'null']
+          format: int64
+          description: how long the credentials remain valid, or `null` if they never expire
         entryPoints:
           type: array
           items: {type: string}
           description: >-
-            Only if asked for. The root if you may read it, and up to 1,000 nodes that a rule lets you read in directories that you may
-            not read. The replica answers from its own state, also without a leader.
+            Only if requested. The root if you may read it, and up to 1,000 nodes that a rule lets you read in directories that you may not
+            read. The replica responds from its local state, even without a leader.
     Quotas:
       type: object
       required: [replica, principal, quotas]
       properties:
-        replica: {type: integer, description: the replica that answers}
+        replica: {type: integer, description: the replica that responded}
         principal: {type: [string, 'null'], description: 'whose usage is shown, `null` for all principals'}
         quotas: {type: array, items: {$ref: '#/components/schemas/Quota'}}
     Quota:
       type: object
       required: [quota, scope, limit, used, users]
       properties:
-        quota: {type: string, description: 'a key of the configuration, or the name of a limit that follows from the heap'}
+        quota: {type: string, description: 'a configuration key, or the name of a limit that is derived from the heap size'}
         scope:
           type: string
           x-extensible-enum: [cell, replica]
-          description: whether it counts in the whole cell, or at each replica for its own clients
+          description: whether the limit applies to the whole cell, or to each replica's own clients
         limit: {type: integer, format: int64}
         used:
           type: [integer, 'null']
@@ -3551,7 +3623,7 @@ components:
         reason: {type: string, description: why the replica must not stop}
     Problem:
       type: object
-      description: A refusal (RFC 9457). Some codes add fields.
+      description: An error response (RFC 9457). Some codes add fields.
       required: [type, title, status, code, detail]
       properties:
         type: {type: string, format: uri-reference, description: the address of an explanation}
@@ -3559,29 +3631,29 @@ components:
         status: {type: integer}
         code: {$ref: '#/components/schemas/ProblemCode'}
         detail: {type: string, description: 'what is wrong, and what to do'}
-        field: {type: string, description: 'of `bad-request`: the wrong field, parameter or header'}
-        index: {type: integer, description: the operation of a transaction}
+        field: {type: string, description: 'for `bad-request`: the invalid field, parameter or header'}
+        index: {type: integer, description: the index of the failed operation in a transaction}
         holders:
           type: array
-          description: the first 16 holders, of `lock-held`
+          description: 'for `lock-held`: the first 16 holders'
           items: {$ref: '#/components/schemas/Holder'}
-        waiters: {type: integer, description: of `lock-held`}
-        remainingMs: {type: [integer, 'null'], format: int64, description: of `lock-delayed`}
+        waiters: {type: integer, description: for `lock-held`}
+        remainingMs: {type: [integer, 'null'], format: int64, description: for `lock-delayed`}
         cycle:
           type: array
-          description: 'of `deadlock`: who waits for which lock, beginning with you'
+          description: 'for `deadlock`: who waits for which lock, beginning with you'
           items: {$ref: '#/components/schemas/Wait'}
         stat:
-          description: 'of `generation-mismatch`: the node as it is now, `null` if there is none'
+          description: 'for `generation-mismatch`: the node as it is now, `null` if there is none'
           oneOf:
             - $ref: '#/components/schemas/Stat'
             - type: 'null'
         reason: {$ref: '#/components/schemas/InvalidReason'}
-        owner: {type: [string, 'null'], description: 'of `node-exists`: the session that owns the node'}
-        oldestRevision: {type: integer, format: int64, description: 'of `compacted`: the oldest `since` that works'}
-        limit: {type: integer, description: 'of `content-too-large`: the largest size in bytes'}
-        traceId: {type: string, description: of a request with `traceparent`}
-        quota: {type: string, description: 'of `quota-exceeded` and `rate-limited`: the key in the configuration of the cell'}
+        owner: {type: [string, 'null'], description: 'for `node-exists`: the session that owns the node'}
+        oldestRevision: {type: integer, format: int64, description: 'for `compacted`: the oldest valid `since`'}
+        limit: {type: integer, description: 'for `content-too-large`: the largest size in bytes'}
+        traceId: {type: string, description: for a request with `traceparent`}
+        quota: {type: string, description: 'for `quota-exceeded` and `rate-limited`: the key in the configuration of the cell'}
     Wait:
       type: object
       required: [session, client, name]
