@@ -1,16 +1,17 @@
-# Alerts for cells of lockservice, for Prometheus 2.42 or newer. prometheus.yml shows how to use this file. Severity `critical`: the
-# cell does not serve, or the next failure stops it. `warning`: act within the day.
+# Alerts for lockservice cells, for Prometheus 2.42 or newer. prometheus.yml shows how to use this file. Severity `critical`: the
+# cell is unavailable, or one more failure would make it unavailable. `warning`: act within the day.
 #
-# Give each cell its own name, or its own job whose name starts with `lockservice`. Cells that share both get their alerts too, but
-# an alert then cannot say which of them it means.
+# Give each cell its own name, or its own job whose name starts with `lockservice`. Alerts still fire for cells that share
+# both, but cannot identify the affected cell.
 #
-# `runbook_url` is the section of the manual that says what to do. Put the address of your copy of the manual before it.
+# `runbook_url` is the section of the manual that describes what to do. Prefix it with the URL of your copy of the manual.
 
 groups:
   - name: lockservice
     rules:
       - alert: LockserviceNoLeader
-        # There are fewer leaders than cells: each cell has an id only once. A cell of which no replica answers has only `up`.
+        # Fires if there are fewer leaders than cells, which are counted by replica id because ids are unique within a cell.
+        # If no replica of a cell responds, `up` is its only metric.
         expr: |
           sum by (job, cell) (lockservice_replica_leader)
               < max by (job, cell) (count by (job, cell, replica) (lockservice_replica_leader))
@@ -18,7 +19,7 @@ groups:
         for: 10s
         labels: {severity: critical}
         annotations:
-          summary: 'Cell {{ $labels.cell }} has no leader, or no replica answers, so nothing can be written'
+          summary: 'Cell {{ $labels.cell }} has no leader, or no replica responds, so it cannot accept writes'
           runbook_url: docs/running/troubleshooting.md#the-majority-is-lost
 
       - alert: LockserviceNoSpare
@@ -26,18 +27,19 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'The next replica that fails can stop cell {{ $labels.cell }}; lockctl status says why'
+          summary: 'One more replica failure can make cell {{ $labels.cell }} unavailable; run lockctl status for details'
           runbook_url: docs/running/troubleshooting.md#no-replica-may-fail
 
       - alert: LockserviceReplicaDown
-        # A replica that is down cannot tell its role, so this takes the last one. A voter may have the address of a former observer.
+        # A replica that is down cannot report its role, so this uses the last known role.
+        # A voter may reuse the address of a former observer.
         expr: >-
           up{job=~"lockservice.*"} < 1
             unless on (job, instance) min by (job, instance) (last_over_time(lockservice_replica_observer[7d])) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'The replica at {{ $labels.instance }} does not answer'
+          summary: 'The replica at {{ $labels.instance }} is not responding'
           runbook_url: docs/running/troubleshooting.md#a-replica-or-the-leader-dies
 
       - alert: LockserviceStranger
@@ -45,12 +47,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            A stranger at {{ $labels.address }} with the cell id {{ $labels.peer_cell_id }} calls itself replica {{ $labels.peer }} of
-            cell {{ $labels.cell }}
+            A foreign replica at {{ $labels.address }} with the cell id {{ $labels.peer_cell_id }} claims to be replica {{ $labels.peer }}
+            of cell {{ $labels.cell }}
           runbook_url: docs/running/cell-id.md#a-stranger
 
       - alert: LockserviceCutOff
-        # The leader does not hear from a replica that Prometheus can reach.
+        # The leader receives no messages from a replica that Prometheus can reach.
         expr: |
           lockservice_replica_ready
             and on (job, cell, replica) label_replace(lockservice_peer_reachable < 1, "replica", "$1", "peer", "(.+)")
@@ -58,7 +60,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: 'Replica {{ $labels.replica }} of cell {{ $labels.cell }} runs, but the leader does not hear from it'
+          summary: 'Replica {{ $labels.replica }} of cell {{ $labels.cell }} is running, but the leader receives no messages from it'
           runbook_url: docs/running/troubleshooting.md#the-network-splits
 
       - alert: LockserviceNotReady
@@ -66,11 +68,11 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'Replica {{ $labels.replica }} of cell {{ $labels.cell }} cannot serve'
+          summary: 'Replica {{ $labels.replica }} of cell {{ $labels.cell }} cannot serve requests'
           runbook_url: docs/running/troubleshooting.md#faults
 
       - alert: LockserviceObserverBehind
-        # The observer says so itself, or Prometheus does not reach it, or the leader does not.
+        # The observer itself reports the problem, or Prometheus or the leader cannot reach it.
         expr: |
           max by (job, cell, replica) (
             (lockservice_replica_observer == 1 unless (lockservice_state_age_seconds < 10 and lockservice_replica_ready == 1))
@@ -80,18 +82,18 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'Observer {{ $labels.replica }} of cell {{ $labels.cell }} is behind, is cut off or has stopped'
+          summary: 'Observer {{ $labels.replica }} of cell {{ $labels.cell }} is lagging, unreachable or down'
           runbook_url: docs/running/observers.md#an-observer-is-behind
 
       - alert: LockserviceLeaderChanges
         expr: max by (job, cell) (changes(lockservice_epoch[1h])) > 3
         labels: {severity: warning}
         annotations:
-          summary: 'Cell {{ $labels.cell }} has changed its leader {{ $value }} times in an hour'
+          summary: 'Cell {{ $labels.cell }} has had {{ $value }} leader changes in the last hour'
           runbook_url: docs/running/troubleshooting.md#the-leader-changes-often
 
       - alert: LockserviceDiskFull
-        # A small disk never has 1 GB to spare, so a free fifth is enough.
+        # A small disk never has 1 GB to spare, so 20 % of free space is enough.
         expr: |
           lockservice_disk_low == 1 or (
             disk_free_bytes - ignoring (path) 3 * lockservice_checkpoint_size_bytes < 1e9
@@ -110,16 +112,16 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: 'The disk of replica {{ $labels.replica }} of cell {{ $labels.cell }} needs {{ $value | humanizeDuration }} for a write'
+          summary: 'The disk of replica {{ $labels.replica }} of cell {{ $labels.cell }} takes {{ $value | humanizeDuration }} for a write'
           runbook_url: docs/running/troubleshooting.md#the-disk-slows-down
 
-      # A sync that never ends is missing from the histogram above.
+      # A sync that never completes is missing from the histogram above.
       - alert: LockserviceDiskHung
         expr: lockservice_journal_queued_bytes > 0 and rate(lockservice_journal_append_seconds_count[1m]) == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'The disk of replica {{ $labels.replica }} of cell {{ $labels.cell }} completes no write'
+          summary: 'The disk of replica {{ $labels.replica }} of cell {{ $labels.cell }} is not completing any writes'
           runbook_url: docs/running/troubleshooting.md#the-disk-slows-down
 
       - alert: LockserviceHeapFull
@@ -127,11 +129,12 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'The state of cell {{ $labels.cell }} takes {{ $value | humanizePercentage }} of the limit of replica {{ $labels.replica }}'
+          summary: >-
+            The state of cell {{ $labels.cell }} uses {{ $value | humanizePercentage }} of the limit on replica {{ $labels.replica }}
           runbook_url: docs/running/troubleshooting.md#heap-full
 
       - alert: LockserviceBackupOld
-        # Only a replica that has led knows of backups. The age also shows a disk that hangs.
+        # Only a replica that has been the leader reports backups. Checking the age also detects a hung disk.
         expr: |
           time() - max by (job, cell) (lockservice_backup_last_success_seconds)
             > 1.5 * max by (job, cell) (lockservice_backup_period_seconds)
@@ -142,7 +145,7 @@ groups:
           runbook_url: docs/running/backup.md#schedule-backups
 
       - alert: LockserviceRequestsFail
-        # An observer that is cut off has its own alert.
+        # A disconnected observer has its own alert.
         expr: |
           sum by (job, cell) (
             rate(lockservice_http_requests_seconds_count{status="5xx"}[2m])
@@ -151,11 +154,11 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'Cell {{ $labels.cell }} refuses {{ $value | humanizePercentage }} of the requests'
+          summary: 'Cell {{ $labels.cell }} is failing {{ $value | humanizePercentage }} of requests with a 5xx status'
           runbook_url: docs/running/troubleshooting.md#clients-stampede
 
       - alert: LockserviceSlow
-        # The answers of a far observer are always slow.
+        # A distant observer always responds slowly.
         expr: |
           histogram_quantile(0.99, sum by (job, cell, le) (
             rate(lockservice_answers_seconds_bucket[2m]) unless on (job, cell, replica) lockservice_replica_observer == 1
@@ -163,24 +166,24 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: 'One in a hundred answers of cell {{ $labels.cell }} takes {{ $value | humanizeDuration }} or more'
+          summary: 'The 99th percentile response time of cell {{ $labels.cell }} is {{ $value | humanizeDuration }}'
           runbook_url: docs/running/troubleshooting.md#clients-stampede
 
       - alert: LockserviceQuota
         expr: sum by (job, cell, quota) (increase(lockservice_quota_refusals_total[5m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: 'Cell {{ $labels.cell }} refuses requests because {{ $labels.quota }} is used up'
+          summary: 'Cell {{ $labels.cell }} is rejecting requests because {{ $labels.quota }} is exhausted'
           runbook_url: docs/running/troubleshooting.md#clients-stampede
 
       - alert: LockserviceLockStuck
-        # The leader of an election holds its lock for ever, and the other candidates wait for ever. But they ask only once, so this
-        # needs new requests for half an hour.
+        # The leader of an election holds its lock indefinitely, and the other candidates wait indefinitely. They request the lock
+        # only once, however, so this alert requires new requests to keep arriving for half an hour.
         expr: max by (job, cell) (lockservice_lock_oldest_blocking_seconds) > 1800
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: 'A lock in cell {{ $labels.cell }} is held for {{ $value | humanizeDuration }}, and others keep asking for it'
+          summary: 'A lock in cell {{ $labels.cell }} has been held for {{ $value | humanizeDuration }}, and others keep requesting it'
           runbook_url: docs/running/troubleshooting.md#a-lock-is-stuck
 
       - alert: LockserviceLongQueue
@@ -189,7 +192,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $value }} sessions wait for one lock in cell {{ $labels.cell }}'
+          summary: '{{ $value }} sessions are waiting for one lock in cell {{ $labels.cell }}'
           runbook_url: docs/running/troubleshooting.md#a-lock-is-stuck
 
       - alert: LockserviceClock
@@ -198,11 +201,11 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'The clock of replica {{ $labels.replica }} of cell {{ $labels.cell }} is wrong by {{ $value | humanizeDuration }}'
+          summary: 'The clock of replica {{ $labels.replica }} of cell {{ $labels.cell }} is off by {{ $value | humanizeDuration }}'
           runbook_url: docs/running/troubleshooting.md#a-clock-is-wrong
 
       - alert: LockserviceCertificate
-        # Like the replica's own warning: short-lived certificates are renewed late, so only their last fifth counts.
+        # Like the replica's own warning: short-lived certificates are renewed late, so only the last fifth of their lifetime counts.
         expr: |
           lockservice_certificate_end_seconds - time() < 14 * 86400
             unless lockservice_certificate_end_seconds - time()
@@ -217,7 +220,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: 'Replica {{ $labels.replica }} of cell {{ $labels.cell }} cannot fetch the keys of an issuer of JWTs'
+          summary: 'Replica {{ $labels.replica }} of cell {{ $labels.cell }} cannot fetch the keys of a JWT issuer'
           runbook_url: docs/running/troubleshooting.md#keys-cannot-be-fetched
 
       - alert: LockserviceServiceDown
