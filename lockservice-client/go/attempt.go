@@ -138,7 +138,7 @@ func (a *attempt) send(request *http.Request) {
 		a.err = fmt.Errorf("%s (%s)", refusal.Detail, refusal.Code)
 	default:
 		// An attempt from before the client knew an id has run there.
-		a.err = fmt.Errorf("the other cell %s has answered", response.Header.Get(cellIDHeader))
+		a.err = fmt.Errorf("the other cell %s responded instead", response.Header.Get(cellIDHeader))
 	}
 	if a.response == nil || response.Status == http.StatusUnauthorized {
 		// A new connection may lead to the own cell, and it has the renewed certificate.
@@ -161,9 +161,9 @@ func judge(r *Response) error {
 			return refusal
 		}
 	}
-	advice := "check http or https"
+	advice := "check the scheme (http or https)"
 	if r.Status >= 500 {
 		advice = "check that the proxy reaches the cell"
 	}
-	return fmt.Errorf("status %d came from something else than a replica; %s", r.Status, advice)
+	return fmt.Errorf("status %d did not come from a replica; %s", r.Status, advice)
 }

@@ -96,7 +96,7 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 	if r.Wait == 0 && !r.isKeepAlive && r.at == nil {
 		for !c.calls.take(ctx, k.left()) {
 			if k.isOver(ctx) {
-				k.last = fmt.Errorf("%d earlier calls have taken all the time of this one", maxAtOnce)
+				k.last = fmt.Errorf("%d earlier calls used up the timeout of this call", maxAtOnce)
 				return nil, k.failure(ctx)
 			}
 		}
@@ -400,7 +400,7 @@ func (k *call) failure(ctx context.Context) error {
 	case k.refusal != nil:
 		last = k.refusal
 	case last == nil:
-		last = fmt.Errorf("no complete answer within %v", since(k.started).Round(100*time.Millisecond))
+		last = fmt.Errorf("no complete response within %v", since(k.started).Round(100*time.Millisecond))
 	}
 	if k.mayBeDone {
 		unknown := ErrOutcomeUnknown.because(last)

@@ -14,12 +14,12 @@ import (
 	"time"
 )
 
-// A Request is any request of the HTTP API.
+// A Request is a raw HTTP API request.
 type Request struct {
 	Method string
 	// Path begins with /v1, and includes the query.
 	Path string
-	// Body is sent as it is if it is a []byte, and else as JSON.
+	// Body is sent unchanged if it is a []byte, and as JSON otherwise.
 	Body   any
 	Header http.Header
 	// Wait is the request's waitMs, if it has one.
@@ -41,7 +41,7 @@ type Request struct {
 	limit time.Time
 }
 
-// A Response is a reply of the cell.
+// A Response is a response from the cell.
 type Response struct {
 	Status int
 	Header http.Header

@@ -237,7 +237,7 @@ func (c *channel) read() {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	for id := range c.pending {
-		c.end(id, fmt.Errorf("the channel has ended: %w", err))
+		c.end(id, fmt.Errorf("the channel was closed: %w", err))
 	}
 }
 

@@ -1,4 +1,4 @@
-// Package lockservice has locks, leader election, service registration and small files in a lockservice cell.
+// Package lockservice provides locks, leader election, service registration and small files in a lockservice cell.
 //
 //	client, err := lockservice.New(lockservice.Options{})
 //	...
@@ -19,7 +19,7 @@ import (
 	"time"
 )
 
-// A Client is the way to a cell, for any number of goroutines.
+// A Client is a client for a cell. It is safe for concurrent use by multiple goroutines.
 type Client struct {
 	cell   *cell
 	starts starts
@@ -38,7 +38,7 @@ type Client struct {
 	inUse *struct{ *members }
 }
 
-// New checks the options. The client connects at its first call.
+// New validates the options and returns a client, which connects on its first call.
 func New(options Options) (*Client, error) {
 	if err := options.complete(); err != nil {
 		return nil, fmt.Errorf("lockservice: %w", err)
@@ -52,7 +52,7 @@ func New(options Options) (*Client, error) {
 	return c, nil
 }
 
-// Do sends any request of the HTTP API, with retries.
+// Do sends a raw HTTP API request, with retries.
 func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 	response, err := c.cell.do(ctx, r)
 	if err != nil {
@@ -61,11 +61,13 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 	return response, nil
 }
 
-// Close ends all locks, candidacies, registrations and watches, and waits for that up to the timeout.
+// Close releases all locks, and stops all candidacies, registrations and watches. It waits up to the timeout for this
+// to complete.
 //
-// The work of WithLock or Elect is told as at a loss. It keeps its lock, and can read and write with another context,
-// until it returns. With [Lock.StepContext] it can also take further locks, for half the timeout. It must not wait for
-// Close. Close does not wait for the work under a lock from Lock or TryLock, so stop that first.
+// A callback of WithLock or Elect is notified in the same way as for a lost lock. It keeps its lock, and can read and
+// write with another context, until it returns. With [Lock.StepContext] it can also acquire additional locks, for half
+// the timeout. It must not wait for Close. Close does not wait for code that uses a lock from Lock or TryLock, so stop
+// that code first.
 func (c *Client) Close() (err error) {
 	c.closing.Do(func() { err = c.close() })
 	return err
@@ -93,7 +95,8 @@ func (c *Client) close() error {
 	for _, each := range c.sessionsThat(hasWork) {
 		working = append(working, each)
 		c.cell.options.Logf("lockservice: the client closes, but the work under %s has not ended; "+
-			"its lock stays until the lease ends. End the work sooner, or raise the client's Timeout", each.lockName)
+			"it stays locked until the lease expires. Finish the work sooner, or raise the client's Timeout",
+			each.lockName)
 	}
 	// If the work has not stopped, its leases run out.
 	idle := c.sessionsThat(func(s *Session) bool { return !s.guardsWork() })
@@ -107,7 +110,7 @@ func (c *Client) close() error {
 	awaitAll(c.sessionsThat(isReleased), timeout-since(started), deleted)
 	for _, each := range append(working, idle...) {
 		if !each.isDeleted() {
-			return ErrOutcomeUnknown.because(fmt.Errorf("session %s stays until its lease ends", each.ID))
+			return ErrOutcomeUnknown.because(fmt.Errorf("session %s stays open until its lease expires", each.ID))
 		}
 	}
 	return nil

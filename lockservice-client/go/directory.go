@@ -17,10 +17,10 @@ const (
 )
 
 // WatchDirectory calls changed with all files below a directory by their relative names, now and after each change. It
-// may skip changes, and ends like [Client.Watch].
+// may skip changes, and returns under the same conditions as [Client.Watch].
 //
 // A missing directory has no files. The changes of a transaction appear together. The client keeps all these files in
-// memory, so do not change their contents.
+// memory, so do not modify their contents.
 func (c *Client) WatchDirectory(ctx context.Context, name string, changed func(map[string]File) error) error {
 	path, err := pathOf("nodes", name)
 	if err != nil {
@@ -87,7 +87,10 @@ func (d *directory) read(ctx context.Context, response *Response) (map[string]Fi
 	}
 	for started, rounds := time.Now(), 0; err == nil && (d.revision < d.loadedAt || d.lacksContent()); {
 		if since(started) >= d.client.cell.options.Timeout {
-			return nil, &Error{Code: ErrUnavailable.Code, Detail: d.name + " changes faster than the client reads; watch less"}
+			return nil, &Error{
+				Code:   ErrUnavailable.Code,
+				Detail: d.name + " changes faster than the client can read; watch fewer files",
+			}
 		}
 		var hadEvents bool
 		if hadEvents, err = d.catchUp(ctx); !hadEvents {

@@ -16,18 +16,19 @@ const (
 	retryField = "retryOnError"
 )
 
-// RetryOnError keeps a program a candidate if its work fails: it logs the error, hands over, pauses and queues again.
-// Only [Client.Elect] takes this option.
+// RetryOnError keeps a candidate in the election if its callback fails: the candidate logs the error, gives up
+// leadership, backs off and rejoins the queue. Only [Client.Elect] accepts this option.
 func RetryOnError() LockOption {
 	return func(fields map[string]any) { fields[retryField] = true }
 }
 
-// Elect calls lead each time this program becomes the leader. The context of lead is cancelled when the lock may be
-// lost or the candidacy ends, and lead must then return soon. To finish a step first, give it [Lock.StepContext].
+// Elect calls lead each time this process becomes the leader. The context of lead is cancelled when the lock may be
+// lost or the candidacy terminates, and lead must then return soon. To finish a step first, run the step with
+// [Lock.StepContext].
 //
-// The candidacy ends with ctx, with [Client.Close], or if lead returns while it still leads. In the last case Elect
-// returns the result of lead. But after a temporary error of the client, or any error with [RetryOnError], the program
-// hands over, pauses and queues again.
+// The candidacy terminates when ctx is done, on [Client.Close], or if lead returns while it is still the leader. In the
+// last case, Elect returns the result of lead. However, after a temporary client error, or any error with
+// [RetryOnError], the candidate gives up leadership, backs off and rejoins the queue.
 func (c *Client) Elect(
 	ctx context.Context, name string, lead func(context.Context, *Lock) error, options ...LockOption,
 ) error {
@@ -111,9 +112,9 @@ func (c *Client) serveTerm(
 	case !stillLed && !lock.session.hasEnded.Load():
 		logEnd("the leader has stepped down")
 	case err != nil:
-		logEnd("the work has failed")
+		logEnd("its work has failed")
 	default:
-		logEnd("the work has returned")
+		logEnd("its work has ended")
 	}
 	return since(began), stillLed, err
 }
@@ -124,19 +125,19 @@ func (c *Client) confirms(ctx context.Context, lock *Lock) bool {
 		body := map[string]string{"sequencer": lock.Sequencer}
 		check := Request{Method: "POST", Path: "/v1/sequencers/check", Body: body, timeout: brief}
 		if grant, err := decode[struct{ Valid bool }](c.Do(ctx, check)); err == nil && !grant.Valid {
-			lock.session.loseNow("the lock was taken away")
+			lock.session.loseNow("the lock was revoked")
 		}
 	}
 	return lock.Held()
 }
 
-// A Leader is the winner of an election.
+// A Leader is the leader of an election.
 type Leader struct {
 	Client, Note string
 	Token        int64
 }
 
-// Leader says who leads an election now. It returns nil if nobody does.
+// Leader returns the current leader of an election, or nil if there is none.
 func (c *Client) Leader(ctx context.Context, name string) (*Leader, error) {
 	path, err := pathOf("locks", name)
 	if err != nil {
@@ -152,8 +153,8 @@ func (c *Client) Leader(ctx context.Context, name string) (*Leader, error) {
 	return nil, err
 }
 
-// WatchLeader calls changed with what Leader returns, now and after each change. It may skip changes, and ends like
-// [Client.Watch].
+// WatchLeader calls changed with what Leader returns, now and after each change. It may skip changes, and returns under
+// the same conditions as [Client.Watch].
 func (c *Client) WatchLeader(ctx context.Context, name string, changed func(*Leader) error) error {
 	if _, err := pathOf("locks", name); err != nil {
 		return err

@@ -99,7 +99,7 @@ func (e *entry) checkOwner(ctx context.Context, s *Session) error {
 		return err
 	case err == nil && node.Owner != s.ID:
 		// The drain of a program that stops must not take the entry from its successor.
-		detail := "another program has replaced " + e.name + "; give each program an id of its own"
+		detail := "another process has replaced " + e.name + "; give each process its own id"
 		return &Error{Code: "node-exists", Detail: detail}
 	}
 	return nil

@@ -5,13 +5,13 @@ import (
 	"strings"
 )
 
-// An Error is a refusal of the cell, or a call that did not get an answer. Compare it with [errors.Is].
+// An Error reports that the cell rejected a call or did not respond to it. Compare it with [errors.Is].
 type Error struct {
-	// Code is the cell's problem code, or one of the client.
+	// Code is a problem code of the cell or the client.
 	Code string `json:"code"`
-	// Detail tells people what is wrong.
+	// Detail is a human-readable description of the error.
 	Detail string `json:"detail"`
-	// Problem is the JSON that the cell has sent, with all its fields.
+	// Problem is the JSON that the cell sent, with all its fields.
 	Problem []byte `json:"-"`
 	// Key is the idempotency key of a write whose outcome is unknown.
 	Key string `json:"-"`
@@ -19,24 +19,25 @@ type Error struct {
 	cause error
 }
 
-// The errors that programs usually handle. For any other code, compare with &Error{Code: code}.
+// The errors that applications usually handle. For any other code, compare with &Error{Code: code}.
 var (
-	// ErrUnavailable says that the cell did not answer in time, and that the call has had no effect.
-	ErrUnavailable = &Error{Code: "unavailable", Detail: "the cell does not serve this call"}
-	// ErrOutcomeUnknown says that a write may have been executed. To find out, repeat it within a few minutes with
-	// the error's Key.
+	// ErrUnavailable means that the cell did not respond in time, and that the call had no effect.
+	ErrUnavailable = &Error{Code: "unavailable", Detail: "the cell did not execute the request"}
+	// ErrOutcomeUnknown means that a write may have been executed. To find out, retry it within a few minutes with the
+	// error's Key.
 	ErrOutcomeUnknown = &Error{Code: "outcome-unknown", Detail: "the write may have been executed"}
-	// ErrLockHeld says that somebody else holds the lock, or that its lock-delay still runs.
-	ErrLockHeld = &Error{Code: "lock-held", Detail: "others hold the lock"}
-	// ErrLockLost says that a lock was lost during the work of [Client.WithLock]. Others may have held it meanwhile.
-	ErrLockLost = &Error{Code: "lock-lost", Detail: "the lock was lost during the work"}
-	// ErrNotFound says that no file or directory has this name.
+	// ErrLockHeld means that another holder has the lock, or that its lock-delay has not expired.
+	ErrLockHeld = &Error{Code: "lock-held", Detail: "the lock is held by another session"}
+	// ErrLockLost means that a lock was lost during the callback of [Client.WithLock]. Others may have held the lock in
+	// the meantime.
+	ErrLockLost = &Error{Code: "lock-lost", Detail: "the lock was lost while it was held"}
+	// ErrNotFound means that no file or directory has this name.
 	ErrNotFound = &Error{Code: "no-such-node", Detail: "no node has this name"}
-	// ErrVersionMismatch says that a file is not in the version that a write asked for.
-	ErrVersionMismatch = &Error{Code: "generation-mismatch", Detail: "the file has another version"}
-	// ErrSessionExpired says that a session has ended.
+	// ErrVersionMismatch means that a file's version is not the one that a write required.
+	ErrVersionMismatch = &Error{Code: "generation-mismatch", Detail: "the file has a different version"}
+	// ErrSessionExpired means that a session has expired or was closed.
 	ErrSessionExpired = &Error{Code: "session-expired", Detail: "the session is lost or closed"}
-	// ErrClosed says that this program has closed the client.
+	// ErrClosed means that the application has closed the client.
 	ErrClosed = &Error{Code: "closed", Detail: "this client is closed"}
 
 	errUnauthenticated = &Error{Code: "unauthenticated"}
@@ -58,8 +59,8 @@ func (e *Error) Is(target error) bool {
 	return ok && (other.Code == e.Code || other == ErrLockHeld && e.Code == "lock-delayed")
 }
 
-// Unwrap returns why the last attempt has failed, unless the cell has refused it. Such a refusal must not look final.
-// For [ErrLockLost] it returns the error of the work.
+// Unwrap returns the cause of the last failed attempt, unless the cell rejected that attempt, because such a rejection
+// must not look final. For [ErrLockLost] it returns the callback's error.
 func (e *Error) Unwrap() error {
 	if _, isRefusal := e.cause.(*Error); isRefusal && !e.Is(ErrLockLost) {
 		return nil

@@ -18,7 +18,7 @@ type File struct {
 // A WriteOption is a condition of a write.
 type WriteOption func(http.Header)
 
-// IfVersion writes only if the file is still in this version.
+// IfVersion writes only if the file still has this version.
 func IfVersion(version string) WriteOption {
 	return func(header http.Header) { header.Set("If-Match", version) }
 }
@@ -28,12 +28,13 @@ func IfMissing() WriteOption {
 	return func(header http.Header) { header.Set("If-None-Match", "*") }
 }
 
-// FencedBy writes only if the cell still has the hold with this sequencer. A write with two different ones fails.
+// FencedBy writes only if the grant with this sequencer is still valid. A write with two different sequencers fails.
 func FencedBy(sequencer string) WriteOption {
 	return func(header http.Header) { header.Add(fenceHeader, sequencer) }
 }
 
-// Repeating writes only if the write whose [Error] had this Key was not executed, and else returns its result.
+// Repeating retries the write whose [Error] had this Key. If that write was already executed, the call returns its
+// result instead of writing again.
 func Repeating(key string) WriteOption {
 	return func(header http.Header) { header.Set("Idempotency-Key", key) }
 }
@@ -51,7 +52,7 @@ func (c *Client) Read(ctx context.Context, name string) (*File, error) {
 	return &File{response.Body, versionIn(response)}, nil
 }
 
-// Write writes a file and the directories above it. It returns the file's version.
+// Write writes a file, creating its parent directories. It returns the file's version.
 func (c *Client) Write(ctx context.Context, name string, content []byte, options ...WriteOption) (string, error) {
 	path, err := pathOf("files", name)
 	if err != nil {
@@ -65,7 +66,7 @@ func (c *Client) Write(ctx context.Context, name string, content []byte, options
 	return versionIn(response), nil
 }
 
-// Delete deletes a file or an empty directory, and says whether there was one. It takes no [IfMissing].
+// Delete deletes a file or an empty directory, and reports whether it existed. It does not accept [IfMissing].
 func (c *Client) Delete(ctx context.Context, name string, options ...WriteOption) (bool, error) {
 	path, err := pathOf("nodes", name)
 	if err != nil {
@@ -81,7 +82,7 @@ func (c *Client) Delete(ctx context.Context, name string, options ...WriteOption
 	return err == nil, advised(err, errNotEmpty, "first delete the files and release the locks below it")
 }
 
-// List returns the names in a directory, without its own name before them. A missing directory has none.
+// List returns the relative names of a directory's children. A missing directory has none.
 func (c *Client) List(ctx context.Context, directory string) ([]string, error) {
 	path, err := pathOf("nodes", directory)
 	if err != nil {
@@ -126,7 +127,7 @@ func versionIn(response *Response) string {
 }
 
 // Watch calls changed with the file now and after each change, or with nil while it is missing. It may skip versions.
-// It runs until the context ends, the client is closed, the cell refuses it, or changed returns an error.
+// It runs until the context is done, the client is closed, the cell rejects the watch, or changed returns an error.
 func (c *Client) Watch(ctx context.Context, name string, changed func(*File) error) error {
 	if _, err := pathOf("files", name); err != nil {
 		return err

@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// A Lock is one hold of a lock. Each has a session of its own, so that closing it undoes every request, also one that
-// arrives late.
+// A Lock is one hold of a lock. Each has its own session, so that closing the session undoes every request, even one
+// that arrives late.
 type Lock struct {
-	// Token is larger than that of every earlier hold. Send it to what the lock protects, which must refuse smaller
-	// ones.
+	// Token is the fencing token, which is larger than that of every earlier hold. Send it to the protected resource,
+	// which must reject smaller tokens.
 	Token int64
-	// Sequencer proves this hold to the cell, see [FencedBy].
+	// Sequencer identifies this hold to the cell. See [FencedBy].
 	Sequencer string
 
 	session *Session
@@ -25,11 +25,11 @@ type Lock struct {
 type LockState string
 
 const (
-	// StateHeld means that the program holds the lock.
+	// StateHeld means that the application holds the lock.
 	StateHeld LockState = "held"
-	// StateStopping means that the program still holds the lock, but should finish its work and return.
+	// StateStopping means that the application still holds the lock, but should finish its work and return.
 	StateStopping LockState = "stopping"
-	// StateLost means that another program may hold the lock.
+	// StateLost means that another process may hold the lock.
 	StateLost LockState = "lost"
 	// StateReleased means that the lock was released before any loss.
 	StateReleased LockState = "released"
@@ -48,7 +48,7 @@ func Note(text string) LockOption {
 	return func(fields map[string]any) { fields["note"] = text }
 }
 
-// LockDelay keeps the lock from others for this time if its holder goes silent.
+// LockDelay prevents others from acquiring the lock for this long after its holder's session has expired.
 func LockDelay(delay time.Duration) LockOption {
 	return func(fields map[string]any) { fields["lockDelayMs"] = delay.Milliseconds() }
 }
@@ -61,9 +61,9 @@ func fieldsOf(options []LockOption) map[string]any {
 	return fields
 }
 
-// Lock waits for a lock until the context ends, also through outages once the client has reached the cell. The context
-// limits only the wait. At its deadline, Lock returns the context's error if the lock is taken. If the cell has not said
-// so, Lock returns [ErrUnavailable], which wraps that error.
+// Lock waits for a lock until the context is done. Once the client has reached the cell, the wait also continues
+// through outages. The context limits only the wait. At its deadline, Lock returns the context's error if the cell has
+// confirmed that the lock is held. Otherwise it returns [ErrUnavailable], which wraps that error.
 func (c *Client) Lock(ctx context.Context, name string, options ...LockOption) (*Lock, error) {
 	return c.acquire(ctx, name, fieldsOf(options), waits)
 }
@@ -73,10 +73,10 @@ func (c *Client) TryLock(ctx context.Context, name string, options ...LockOption
 	return c.acquire(ctx, name, fieldsOf(options), tries)
 }
 
-// WithLock waits for a lock like [Client.Lock], and holds it while work runs. The context of work ends with ctx, with
-// [Client.Close], and when the lock may be lost.
+// WithLock waits for a lock like [Client.Lock], and holds it while work runs. The context of work is cancelled when ctx
+// is done, on [Client.Close], and when the lock may be lost.
 //
-// After a loss WithLock returns [ErrLockLost], which wraps the error of work if there is one.
+// If the lock was lost, WithLock returns [ErrLockLost], which wraps the error of work if there is one.
 func (c *Client) WithLock(
 	ctx context.Context, name string, work func(context.Context, *Lock) error, options ...LockOption,
 ) error {
@@ -90,7 +90,7 @@ func (c *Client) WithLock(
 		err = lock.run(ctx, work)
 	}()
 	if loss := lock.loss(); loss != "" {
-		detail := name + " was lost during the work, because " + loss
+		detail := name + " was lost while it was held, because " + loss
 		return &Error{Code: ErrLockLost.Code, Detail: detail, cause: err}
 	}
 	return err
@@ -101,24 +101,26 @@ func (l *Lock) Context() context.Context {
 	return l.session.ctx
 }
 
-// StepContext is for a step that an orderly stop should not cut short. It is cancelled at once when the lock may be
-// lost, or is released. After a stop it lasts for half the client's timeout in [Client.Elect], and otherwise until
-// [Client.Close] stops waiting. For half the timeout of Close, a call with it can take further locks.
+// StepContext is for a step that a graceful shutdown should not interrupt. It is cancelled immediately when the lock
+// may be lost, or is released. After a stop request, it remains valid for half the client timeout in [Client.Elect],
+// and otherwise until [Client.Close] stops waiting. For half the timeout of Close, a call with this context can acquire
+// additional locks.
 func (l *Lock) StepContext() context.Context {
 	return l.session.step
 }
 
-// Remaining says for how long the lock is certainly held without another reply of the cell.
+// Remaining returns how long the lock is guaranteed to be held without another response from the cell.
 func (l *Lock) Remaining() time.Duration {
 	return l.session.Remaining()
 }
 
-// Held asks this machine's clock, so after a pause it knows sooner than the context. Once it is false, it stays so.
+// Held checks the local clock, so after a process pause it detects a loss sooner than the context does. Once it has
+// returned false, it always returns false.
 func (l *Lock) Held() bool {
 	return l.Remaining() > 0
 }
 
-// State tells a graceful shutdown from a loss. Like Held, it sends no request.
+// State distinguishes a stop request from a lost lock. Like Held, it sends no request.
 func (l *Lock) State() LockState {
 	isHeld := l.Held() && (l.callback == nil || l.callback.Err() == nil)
 	switch {
@@ -132,8 +134,8 @@ func (l *Lock) State() LockState {
 	return StateStopping
 }
 
-// StepDown cancels the context of the leader's callback. When the callback has returned, the program hands over and
-// queues again. StepDown returns an error for a lock that is not from [Client.Elect].
+// StepDown cancels the context of the leader's callback. When the callback has returned, the candidate gives up
+// leadership and rejoins the queue. StepDown returns an error for a lock that is not from [Client.Elect].
 func (l *Lock) StepDown() error {
 	if !l.isLeader {
 		return errors.New("lockservice: StepDown is only for the lock of Elect; release the lock instead")
@@ -142,7 +144,7 @@ func (l *Lock) StepDown() error {
 	return nil
 }
 
-// Release releases the lock, also one that is lost. If it returns an error, the client tries on.
+// Release releases the lock, even if it is lost. If Release returns an error, the client keeps retrying.
 func (l *Lock) Release(ctx context.Context) error {
 	return l.session.Close(ctx)
 }

@@ -14,33 +14,37 @@ import (
 	"time"
 )
 
-// Options are the settings of a [Client]. Each has a default. Those up to TokenFile come from the variables that
-// lockctl reads, such as LOCKSERVICE_CELL.
+// Options are the settings of a [Client]. Each has a default. Those up to TokenFile default to the environment
+// variables that lockctl reads, such as LOCKSERVICE_CELL.
 type Options struct {
-	// Cell has the addresses of the replicas, such as "https://lock-1:7301".
+	// Cell lists the addresses of the replicas, such as "https://lock-1:7301".
 	Cell []string
 	// CellID is the id of the only cell to use. The default is the first cell that serves the client.
 	CellID string
-	// Authority is the file with the certificate of the CA that has signed those of the replicas.
+	// Authority is the certificate file of the CA that signed the replicas' certificates.
 	Authority string
-	// Certificate and Key are the files of this program's own certificate.
+	// Certificate and Key are the files of the client certificate and its key.
 	Certificate, Key string
-	// Token is a bearer token, and TokenFile a file with one. A renewed token or certificate needs no restart.
+	// Token is a bearer token, and TokenFile is a file that contains one. Renewing a token or certificate does not
+	// require a restart.
 	Token, TokenFile string
-	// Name is what operators see beside a lock. The default is the program's name.
+	// Name is shown to operators with the client's locks. The default is the name of the executable.
 	Name string
-	// Lease is how long the cell keeps the locks of a silent program: a second to a day, by default 12 s.
+	// Lease is how long the cell keeps the locks of an unresponsive client: one second to one day, by default 12 s.
 	Lease time.Duration
 	// Timeout is how long a call tries to reach the cell, by default 10 s.
 	Timeout time.Duration
-	// NoDiscovery keeps the client to the addresses in Cell, such as that of a proxy. It uses the first that serves.
+	// NoDiscovery restricts the client to the addresses in Cell, such as that of a proxy. The client uses the first
+	// that is available.
 	NoDiscovery bool
-	// NoChannel sends all requests by plain HTTP instead of over one WebSocket. Each waiting one then takes a connection.
+	// NoChannel sends all requests over plain HTTP instead of one WebSocket. Each waiting request then occupies a
+	// connection.
 	NoChannel bool
-	// Logf gets the failures that no call returns, and each gain and end of a leadership. The default is [log.Printf].
+	// Logf receives the failures that no call returns, and a line whenever a candidate becomes or stops being the
+	// leader. The default is [log.Printf].
 	Logf func(format string, arguments ...any)
-	// StartInBackground lets the program start during an outage. After a temporary error, Register returns and goes on
-	// in the background, and the watches and Follow keep trying for their first value.
+	// StartInBackground lets the application start during an outage. After a temporary error, Register returns and
+	// keeps retrying in the background, and the watches and Follow keep retrying until their first value.
 	StartInBackground bool
 }
 
@@ -74,7 +78,8 @@ func (o *Options) complete() (err error) {
 	}
 	orDefault(&o.CellID, variable("CELL_ID"))
 	if o.CellID = strings.ToLower(strings.TrimSpace(o.CellID)); !cellIDForm.MatchString(o.CellID) {
-		return fmt.Errorf("%q is not the id of a cell; give the 16 digits that `lockctl status` shows", o.CellID)
+		return fmt.Errorf(
+			"%q is not the id of a cell; give the 16 hexadecimal digits that `lockctl status` shows", o.CellID)
 	}
 	orDefault(&o.Authority, variable("AUTHORITY"))
 	if o.Certificate == "" {
@@ -92,7 +97,7 @@ func (o *Options) complete() (err error) {
 		o.Logf = log.Printf
 	}
 	if o.Lease < time.Second || o.Lease > 24*time.Hour || o.Timeout < time.Millisecond {
-		return errors.New("the lease must be a second to a day, and the timeout at least a millisecond")
+		return errors.New("the lease must be between one second and one day, and the timeout at least a millisecond")
 	}
 	if strings.HasPrefix(o.Cell[0], "https") {
 		if _, err := o.tls(); err != nil {
@@ -121,7 +126,7 @@ func addresses(texts []string) ([]string, error) {
 		found = append(found, strings.TrimSuffix(scheme+"://"+parts[2]+":"+parts[3], ":"))
 	}
 	if len(schemes) != 1 {
-		return nil, errors.New("give at least one address of the cell, and either all with http or all with https")
+		return nil, errors.New("give at least one address of the cell; all addresses must use http, or all https")
 	}
 	return found, nil
 }

@@ -77,7 +77,7 @@ func (o *ownCell) accepts(address string, r *Response, refusesID bool) bool {
 	isAccepted, former := o.note(address, named, r.Status, refusesID)
 	if former != "" {
 		orDefault(&named, "without an id")
-		o.options.Logf("lockservice: no address answers for the cell %s any more, so this client follows the cell %s"+
+		o.options.Logf("lockservice: no address responds for the cell %s any more, so this client follows the cell %s"+
 			" at %s. Unless the cell was restored or created again, check the addresses", former, named, address)
 	}
 	return isAccepted

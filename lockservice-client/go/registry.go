@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// An Instance is a program that offers a service.
+// An Instance is an instance of a service.
 type Instance struct {
 	ID       string            `json:"id,omitempty"`
 	Address  string            `json:"address"`
@@ -26,17 +26,17 @@ const checkEvery = 10 * time.Second
 // An InstanceOption changes how [Client.RegisterWith] registers an instance.
 type InstanceOption func(*entryFields)
 
-// Down gives the instance no traffic before [Registration.ReportUp].
+// Down registers the instance as down, so that it receives no traffic until [Registration.ReportUp] is called.
 func Down(reason string) InstanceOption {
 	return func(fields *entryFields) { fields.status = statusOf("down", reason) }
 }
 
-// HTTPCheck gives the instance traffic only while the cell's requests for this path succeed, such as "/health".
+// HTTPCheck lets the instance receive traffic only while the cell's requests for this path, such as "/health", succeed.
 func HTTPCheck(path string) InstanceOption {
 	return Check(map[string]any{"http": path})
 }
 
-// Check is any other check, with the fields of the HTTP API, such as {"tcp": true, "intervalMs": 1000}.
+// Check sets any other health check, with the fields of the HTTP API, such as {"tcp": true, "intervalMs": 1000}.
 func Check(check map[string]any) InstanceOption {
 	return func(fields *entryFields) { fields.Check = check }
 }
@@ -46,7 +46,7 @@ type report struct {
 	answer chan error
 }
 
-// A Registration is an instance that the client keeps registered, with the status of the last report.
+// A Registration is an instance that the client keeps registered, with the last reported status.
 type Registration struct {
 	client *Client
 	entry  *entry
@@ -96,7 +96,7 @@ func (c *Client) RegisterWith(
 
 func (r *Registration) start(ctx context.Context) error {
 	c := r.client
-	why := errors.New("the cell has not answered an earlier start")
+	why := errors.New("an earlier call got no response from the cell")
 	if c.ctx.Err() != nil || ctx.Err() != nil || !c.starts.isInOutage() {
 		err := r.entry.send(ctx)
 		if why = err; err == context.DeadlineExceeded {
@@ -187,8 +187,8 @@ func (r *Registration) closed() error {
 }
 
 // WaitStarted waits until the cell has registered the instance for the first time. It returns [ErrClosed] after a
-// close, and the cell's refusal if it has refused the last attempt. The client tries on after a refusal, so you may ask
-// again.
+// close, or the cell's error if the cell rejected the last attempt. The client keeps retrying after a rejection, so you
+// can call WaitStarted again.
 func (r *Registration) WaitStarted(ctx context.Context) error {
 	for {
 		r.mutex.Lock()
@@ -212,20 +212,21 @@ func (r *Registration) WaitStarted(ctx context.Context) error {
 	}
 }
 
-// ReportUp reports that the instance should get traffic. That overrides neither its check nor an operator's drain.
+// ReportUp reports that the instance should receive traffic. This does not override its check or an operator's drain.
 //
-// It returns nil when the cell has the report, [ErrUnavailable] after the client's timeout, or the cell's refusal. The
-// client keeps the last report even then, or if the context ends, and sends it until the cell has it.
+// It returns nil when the cell has received the status, [ErrUnavailable] after the client timeout, or the cell's error
+// if the cell rejects the status. Even after an error, or if the context is done, the client keeps sending the latest
+// status until the cell has it.
 func (r *Registration) ReportUp(ctx context.Context) error {
 	return r.report(ctx, status{})
 }
 
-// ReportDown reports that the instance does not work. See [Registration.ReportUp].
+// ReportDown reports that the instance is unhealthy. See [Registration.ReportUp].
 func (r *Registration) ReportDown(ctx context.Context, reason string) error {
 	return r.report(ctx, statusOf("down", reason))
 }
 
-// Drain reports that the instance still works, but should get no new requests. See [Registration.ReportUp].
+// Drain reports that the instance is still healthy, but should receive no new requests. See [Registration.ReportUp].
 func (r *Registration) Drain(ctx context.Context, reason string) error {
 	return r.report(ctx, statusOf("draining", reason))
 }
@@ -249,12 +250,12 @@ func (r *Registration) report(ctx context.Context, wanted status) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	case <-timer.C:
-		late := "the cell does not have the report of " + r.entry.name + " yet; the client keeps sending it"
+		late := "the cell has not received the status of " + r.entry.name + " yet; the client keeps sending it"
 		return &Error{Code: ErrUnavailable.Code, Detail: late}
 	}
 }
 
-// Close deregisters the instance. If it returns an error, the client tries on.
+// Close deregisters the instance. If it returns an error, the client keeps retrying.
 func (r *Registration) Close(ctx context.Context) error {
 	r.stop()
 	if s := r.entry.session.Load(); s != nil {
@@ -268,8 +269,8 @@ func (c *Client) Resolve(ctx context.Context, service string, tags ...string) ([
 	return instancesIn(c.Do(ctx, Request{Method: "GET", Path: servicePath(service, tags)}))
 }
 
-// Follow calls changed with what Resolve returns, now and after each change. It may skip changes, and ends like
-// [Client.Watch].
+// Follow calls changed with what Resolve returns, now and after each change. It may skip changes, and returns under the
+// same conditions as [Client.Watch].
 func (c *Client) Follow(ctx context.Context, service string, changed func([]Instance) error, tags ...string) error {
 	read := func(_ context.Context, page *Response) ([]Instance, error) { return instancesIn(page, nil) }
 	return (&watch[[]Instance]{client: c, path: servicePath(service, tags), read: read}).run(ctx, service, changed)

@@ -23,9 +23,9 @@ const (
 	grace = 45 * time.Second
 )
 
-// A Session is kept alive in the background. It is lost for good when its lease may have run out.
+// A Session is kept alive in the background. It is permanently lost once its lease may have expired.
 type Session struct {
-	// ID is the id that the cell has given it.
+	// ID is the id that the cell assigned to the session.
 	ID string
 
 	client *Client
@@ -70,7 +70,7 @@ type keptAlive struct {
 	}
 }
 
-// Session opens a session for requests of your own, such as for ephemeral files.
+// Session opens a session for raw requests, for example to create ephemeral files.
 func (c *Client) Session(ctx context.Context) (*Session, error) {
 	s, err := c.open(ctx, c.ctx, c.cell.options.Name, time.Time{})
 	if err != nil {
@@ -179,7 +179,8 @@ func (s *Session) lease() time.Duration {
 	return s.left()
 }
 
-// Remaining says for how long the session certainly lives without another reply of the cell. It is 0 once it is lost.
+// Remaining returns how long the session is guaranteed to live without another response from the cell, or 0 once the
+// session is lost.
 func (s *Session) Remaining() time.Duration {
 	if left := s.lease(); s.ctx.Err() == nil {
 		return left
@@ -204,7 +205,7 @@ func (s *Session) rely(ctx context.Context, hasWork bool, limit time.Time) error
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-timer.C:
-			return ErrUnavailable.because(errors.New("the cell does not confirm the session"))
+			return ErrUnavailable.because(errors.New("the cell has not confirmed the session"))
 		}
 	}
 	s.mutex.Lock()
@@ -268,11 +269,11 @@ func (s *Session) keepAlive() {
 			s.client.cell.keepAlives.giveBack()
 		}
 		if errors.Is(err, ErrSessionExpired) {
-			s.loseNow("the cell has ended the session")
+			s.loseNow("the cell reported that the session has expired or was closed")
 		}
 		if err != nil {
 			if failures++; !r.isPoll && s.kept.Err() == nil && failures <= 2 {
-				options.Logf("lockservice: session %s is not renewed yet: %v", s.ID, err)
+				options.Logf("lockservice: session %s has not been renewed yet: %v", s.ID, err)
 			}
 			if since(sent) < r.Wait && s.spare() > 0 && !s.isQueued.Load() {
 				s.putOff(upTo(shorter(spread, s.spare())))
@@ -286,7 +287,7 @@ func (s *Session) keepAlive() {
 		for _, event := range kept.Events {
 			switch ack = event.Seq; event.Type {
 			case "lock-lost", "events-dropped":
-				s.loseNow("the lock was taken away")
+				s.loseNow("the lock was revoked")
 			case "lock-acquired":
 				notify(s.granted)
 			}
@@ -359,7 +360,8 @@ func (s *Session) lose(why string) {
 	}
 }
 
-// Close ends the session, with its locks and ephemeral files. If it returns an error, the client tries on.
+// Close closes the session, which releases its locks and deletes its ephemeral files. If Close returns an error, the
+// client keeps retrying.
 func (s *Session) Close(ctx context.Context) error {
 	// A loss before this moment must not look like a release.
 	s.lease()

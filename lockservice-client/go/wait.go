@@ -145,7 +145,7 @@ func (w *wait) failure(ctx context.Context, err error) error {
 	}
 	if w.refusal != nil && ctx.Err() != nil {
 		// The end of the context alone would hide why the wait was in vain.
-		return fmt.Errorf("%w; the cell had refused: %s", withoutEffect(err), w.refusal.Error())
+		return fmt.Errorf("%w; the cell had rejected the request: %s", withoutEffect(err), w.refusal.Error())
 	}
 	return advised(withoutEffect(err), ErrLockHeld, "wait for it with Lock, or try again later")
 }

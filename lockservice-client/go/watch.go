@@ -59,7 +59,7 @@ func (w *watch[T]) run(ctx context.Context, name string, changed func(T) error) 
 			if !c.starts.outlasts(w, err) {
 				return err
 			}
-			c.cell.options.Logf("lockservice: the watch of %s has not begun yet: %v", name, err)
+			c.cell.options.Logf("lockservice: the watch of %s has not started yet: %v", name, err)
 			failures++
 			sleep(polling, backoff(failures))
 		case err != nil && !wasPolling && !c.cell.isTemporary(err):

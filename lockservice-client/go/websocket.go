@@ -163,7 +163,7 @@ func (w *webSocket) read() (message []byte, err error) {
 	}
 }
 
-var errNoChannel = errors.New("the other side does not follow the protocol; check the proxy, or set NoChannel")
+var errNoChannel = errors.New("the peer violated the protocol; check the proxy, or set NoChannel")
 
 func (w *webSocket) readFrame() (first byte, payload []byte, err error) {
 	var head [4]byte

@@ -305,7 +305,7 @@ class Call {
         const mayBeDone = this.#mayBeDone || (this.#isWrite && this.#open.some((each) => each.isSent));
         this.#open.forEach((each) => each.withdraw(this.#isWrite));
         const last =
-            this.#refusal ?? this.#last ?? new Error(`no complete answer within ${Math.round(this.#nowMs())} ms`);
+            this.#refusal ?? this.#last ?? new Error(`no complete response within ${Math.round(this.#nowMs())} ms`);
         if (mayBeDone)
             return new OutcomeUnknownError(
                 this.#request.headers['idempotency-key'],

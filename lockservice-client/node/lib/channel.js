@@ -93,7 +93,7 @@ class Channel {
         this.retire();
         for (const [id, { exchange }] of this.#pending) {
             this.#end(id);
-            exchange.reject(new Error(`the channel has ended: ${why}`));
+            exchange.reject(new Error(`the channel was closed: ${why}`));
         }
     }
 

@@ -57,7 +57,7 @@ class Directory {
             if (elapsed() >= this.#cell.settings.timeoutMs) {
                 throw new LockServiceError(
                     'unavailable',
-                    `${this.#name} changes faster than the client reads; watch less`,
+                    `${this.#name} changes faster than the client can read; watch fewer files`,
                 );
             }
             if (!(await this.#catchUp(signal))) await pause(backoffMs(++rounds), [signal]);

@@ -84,7 +84,7 @@ class Candidacy {
     async #isConfirmed({ sequencer, signal, isHeld }, session) {
         const check = { body: { sequencer }, signal, timeoutMs: BRIEF_MS };
         const reply = await this.#sessions.cell.request('POST', '/v1/sequencers/check', check).catch(() => undefined);
-        if (reply?.json.valid === false) session.lose('the lock was taken away');
+        if (reply?.json.valid === false) session.lose('the lock was revoked');
         return isHeld();
     }
 
@@ -93,7 +93,7 @@ class Candidacy {
         if (this.#sessions.closing.aborted) return 'the client is closed';
         if (this.#options.signal?.aborted) return 'the candidacy has ended';
         if (session.signal.aborted && !session.ended.aborted) return STEPPED_DOWN;
-        return status === 'fulfilled' ? 'the work has returned' : 'the work has failed';
+        return status === 'fulfilled' ? 'its work has ended' : 'its work has failed';
     }
 
     /** Throws an error that is final. @param {unknown} error */

@@ -80,7 +80,7 @@ class Entry {
             });
         // The drain of a program that stops must not take the entry from its successor.
         if (reply && reply.json.owner !== session.id && this.#isOutdated()) {
-            const detail = `another program has replaced ${this.name}; give each program an id of its own`;
+            const detail = `another process has replaced ${this.name}; give each process its own id`;
             throw new LockServiceError('node-exists', detail);
         }
     }

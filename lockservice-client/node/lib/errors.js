@@ -20,7 +20,7 @@ class OutcomeUnknownError extends LockServiceError {
 }
 
 /** @param {unknown} cause */
-const unavailable = (cause) => new LockServiceError('unavailable', 'the cell does not serve this call', { cause });
+const unavailable = (cause) => new LockServiceError('unavailable', 'the cell did not execute the request', { cause });
 
 const closed = () => new LockServiceError('closed', 'this client is closed');
 

@@ -1,52 +1,67 @@
 /// <reference types="node" />
 import type { IncomingHttpHeaders } from 'node:http';
 
-/** The options up to `tokenFile` default to the variables that lockctl reads, such as LOCKSERVICE_CELL. */
+/** The options up to `tokenFile` default to the environment variables that lockctl reads, such as LOCKSERVICE_CELL. */
 export interface ClientOptions {
     /** The addresses of the replicas, such as `https://lock-1:7301`. */
     cell?: string | string[] | undefined;
     /** The id of the only cell to use. The default is the first cell that serves the client. */
     cellId?: string | undefined;
-    /** The file with the certificate of the CA that has signed those of the replicas. */
+    /** The certificate file of the CA that signed the replicas' certificates. */
     authority?: string | undefined;
-    /** The file of this program's own certificate. */
+    /** The file that contains the client certificate. */
     certificate?: string | undefined;
-    /** The file of its key. */
+    /** The file that contains the key of the client certificate. */
     key?: string | undefined;
     /** A bearer token. */
     token?: string | undefined;
-    /** A file with a bearer token. A renewed token or certificate needs no restart. */
+    /** A file that contains a bearer token. Renewing a token or certificate does not require a restart. */
     tokenFile?: string | undefined;
-    /** What operators see beside a lock. */
+    /** The name that is shown to operators with the client's locks. */
     name?: string | undefined;
-    /** How long the cell keeps the locks of a silent program; by default 12,000. */
+    /** How long the cell keeps the locks of an unresponsive client; by default 12,000. */
     leaseMs?: number | undefined;
     /** How long a call tries to reach the cell; by default 10,000. */
     timeoutMs?: number | undefined;
-    /** With `false`, the client uses only the given addresses, such as that of a proxy: the first that serves. */
+    /**
+     * With `false`, the client uses only the given addresses, such as that of a proxy, and picks the first that is
+     * available.
+     */
     discoverReplicas?: boolean | undefined;
-    /** With `false`, all requests go by plain HTTP instead of over one WebSocket. Each waiting one then takes a connection. */
+    /**
+     * With `false`, all requests use plain HTTP instead of one WebSocket. Each waiting request then occupies a
+     * connection.
+     */
     channel?: boolean | undefined;
     /**
-     * With `true`, the program can start during an outage. After a temporary error, `register` resolves and goes on in the
-     * background, and watches and `follow` keep trying for their first value.
+     * With `true`, the application can start during an outage. After a temporary error, `register` resolves and keeps
+     * retrying in the background, and watches and `follow` keep retrying until their first value.
      */
     startInBackground?: boolean | undefined;
-    /** Gets the failures that no call reports, and each gain and end of a leadership; by default `console.warn`. */
+    /**
+     * Receives the failures that no call reports, and a line whenever a candidate becomes or stops being the leader; by
+     * default `console.warn`.
+     */
     log?: ((message: string) => void) | undefined;
 }
 
 export interface Abortable {
-    /** Ends the call. It then rejects with the signal's reason, but `elect`, the watches and `follow` just end. */
+    /**
+     * Aborts the call, which then rejects with the signal's reason. `elect`, the watches and `follow` finish without an
+     * error instead.
+     */
     signal?: AbortSignal | undefined;
 }
 
 export interface ElectionOptions extends Abortable {
     /** A text that others can read, such as the address of a leader. */
     note?: string | undefined;
-    /** Keeps the lock from others for this time if its holder goes silent. */
+    /** Prevents others from acquiring the lock for this long after its holder's session has expired. */
     lockDelayMs?: number | undefined;
-    /** Only for `elect`: if the work fails, the program logs the error, hands over, pauses and queues again. */
+    /**
+     * Only for `elect`: if the callback fails, the candidate logs the error, gives up leadership, backs off and rejoins
+     * the queue.
+     */
     retryOnError?: boolean | undefined;
 }
 
@@ -65,17 +80,17 @@ export interface RequestOptions extends Abortable {
 }
 
 export interface WriteOptions extends Abortable {
-    /** Writes only if the file is still in this version. */
+    /** Writes only if the file still has this version. */
     ifVersion?: string | undefined;
     /** Writes only if there is no such file. */
     ifMissing?: boolean | undefined;
-    /** Writes only if the cell still has the hold with this sequencer. */
+    /** Writes only if the grant with this sequencer is still valid. */
     sequencer?: string | undefined;
-    /** The key of an OutcomeUnknownError, to repeat its write. */
+    /** The key of an OutcomeUnknownError, to retry its write. */
     key?: string | undefined;
 }
 
-/** A reply of the cell. */
+/** A response from the cell. */
 export interface Reply {
     status: number;
     headers: IncomingHttpHeaders;
@@ -87,30 +102,40 @@ export interface Reply {
 
 /** One hold of a lock. */
 export interface Lock {
-    /** Larger than that of every earlier hold. Send it to what the lock protects, which must refuse smaller ones. */
+    /**
+     * The fencing token, which is larger than that of every earlier hold. Send it to the protected resource, which must
+     * reject smaller tokens.
+     */
     readonly token: number;
-    /** Proves this hold to the cell, see `write`. */
+    /** Identifies this hold to the cell. See `write`. */
     readonly sequencer: string;
-    /** Aborts when the lock may be lost, or is released, and when the work must stop. */
+    /** Aborts when the lock may be lost, or is released, and on a stop request. */
     readonly signal: AbortSignal;
     /**
-     * For a step that an orderly stop should not cut short. It aborts at once when the lock may be lost, or is released.
-     * After a stop it lasts for half the client's timeout in `elect`, and otherwise until `close` stops waiting.
+     * For a step that a graceful shutdown should not interrupt. It aborts immediately when the lock may be lost, or is
+     * released. After a stop request, it aborts after half the client timeout in `elect`, and otherwise when `close`
+     * stops waiting.
      */
     readonly stepSignal: AbortSignal;
-    /** Asks this machine's clock, so after a pause it knows sooner than the signal. Once it is false, it stays so. */
+    /**
+     * Checks the local clock, so after a process pause it detects a loss sooner than the signal does. Once it has
+     * returned false, it always returns false.
+     */
     isHeld(): boolean;
-    /** Tells a graceful shutdown from a loss. While the state is `stopping`, the lock is still safe to use. */
+    /** Distinguishes a stop request from a lost lock. In the state `stopping`, the lock is still safe to use. */
     state(): 'held' | 'stopping' | 'lost' | 'released';
-    /** For how long the lock is certainly held without another reply of the cell. */
+    /** How long the lock is guaranteed to be held without another response from the cell. */
     remainingMs(): number;
-    /** Only in `elect`: aborts `signal`. When the callback has returned, the program hands over and queues again. */
+    /**
+     * Only in `elect`: aborts `signal`. When the callback has returned, the candidate gives up leadership and rejoins
+     * the queue.
+     */
     stepDown(): void;
-    /** Never rejects. If the cell does not answer, the client tries on. */
+    /** Never rejects. If the cell does not respond, the client keeps retrying. */
     release(): Promise<void>;
 }
 
-/** A session that is kept alive in the background. It is lost for good when its lease may have run out. */
+/** A session that is kept alive in the background. It is permanently lost once its lease may have expired. */
 export interface Session {
     readonly id: string;
     /** Aborts when the session may be lost, or is closed. */
@@ -118,7 +143,7 @@ export interface Session {
     remainingMs(): number;
     /** Like `Client.request`, in this session. */
     request(method: string, path: string, options?: RequestOptions): Promise<Reply>;
-    /** Ends the session, with its locks and ephemeral files. */
+    /** Closes the session, which releases its locks and deletes its ephemeral files. */
     close(): Promise<void>;
 }
 
@@ -128,9 +153,9 @@ export interface Leader {
     token: number;
 }
 
-/** How the cell checks an instance. Give one of the first five fields. The HTTP API describes all. */
+/** How the cell checks an instance. Set one of the first five fields. The HTTP API documents all fields. */
 export interface Check {
-    /** A path that must answer a GET with a status from 200 to 299, such as `/health`. */
+    /** A path that must respond to a GET with a status from 200 to 299, such as `/health`. */
     http?: string | undefined;
     https?: string | undefined;
     /** A service that gRPC's health protocol must report as serving; empty for the whole server. */
@@ -139,16 +164,16 @@ export interface Check {
     /** The port must accept a connection. */
     tcp?: boolean | undefined;
     headers?: Record<string, string> | undefined;
-    /** By default that of the instance. */
+    /** Defaults to the port of the instance. */
     port?: number | undefined;
     intervalMs?: number | undefined;
     timeoutMs?: number | undefined;
-    /** How many attempts in a row make the instance up, and how many make it down. */
+    /** How many consecutive passes mark the instance as up, and how many consecutive failures mark it as down. */
     passes?: number | undefined;
     failures?: number | undefined;
 }
 
-/** A program that offers a service. */
+/** An instance of a service. */
 export interface Instance {
     id: string;
     address: string;
@@ -157,31 +182,33 @@ export interface Instance {
     metadata?: Record<string, string> | undefined;
     /** Its share of the load; by default 1. */
     weight?: number | undefined;
-    /** It gets traffic only while the cell's checks succeed. */
+    /** The instance receives traffic only while the cell's health checks pass. */
     check?: Check | undefined;
 }
 
 export interface RegisterOptions extends Abortable {
-    /** With this reason, the instance gets no traffic before `reportUp`. */
+    /** Registers the instance as down with this reason, so that it receives no traffic until `reportUp` is called. */
     down?: string | undefined;
 }
 
 export interface Registration {
     /**
-     * Resolves when the cell has registered the instance for the first time. Rejects with `closed` after a close, and with the cell's
-     * refusal if it has refused the last attempt. The client tries on after a refusal, so you may ask again.
+     * Resolves when the cell has registered the instance for the first time. Rejects with `closed` after a close, or
+     * with the cell's error if the cell rejected the last attempt. The client keeps retrying after a rejection, so you
+     * can call this method again.
      */
     started(options?: Abortable): Promise<void>;
     /**
-     * Reports that the instance should get traffic. That overrides neither its check nor an operator's drain.
+     * Reports that the instance should receive traffic. This does not override its check or an operator's drain.
      *
-     * Resolves when the cell has the report. Rejects with `unavailable` after the client's timeout, or with the cell's refusal. The
-     * client keeps the last report even then, or if the signal aborts, and sends it until the cell has it.
+     * Resolves when the cell has received the status. Rejects with `unavailable` after the client timeout, or with the
+     * cell's error if the cell rejects the status. Even after an error, or if the signal aborts, the client keeps
+     * sending the latest status until the cell has it.
      */
     reportUp(options?: Abortable): Promise<void>;
-    /** Reports that the instance does not work. See `reportUp`. */
+    /** Reports that the instance is unhealthy. See `reportUp`. */
     reportDown(reason: string, options?: Abortable): Promise<void>;
-    /** Reports that the instance still works, but should get no new requests. See `reportUp`. */
+    /** Reports that the instance is still healthy, but should receive no new requests. See `reportUp`. */
     drain(reason: string, options?: Abortable): Promise<void>;
     /** Deregisters the instance. */
     close(): Promise<void>;
@@ -196,41 +223,42 @@ export interface File {
 /** A call has failed. */
 export class LockServiceError extends Error {
     protected constructor();
-    /** The cell's problem code, such as `lock-held`. `unavailable` says that the cell did not execute the call. */
+    /** The cell's problem code, such as `lock-held`. `unavailable` means that the cell did not execute the call. */
     readonly code: string;
     /** All fields of the cell's problem. */
     readonly problem: Record<string, unknown>;
 }
 
-/** A write may have been executed. To find out, repeat it within a few minutes with this `key`. */
+/** A write may have been executed. To find out, retry it within a few minutes with this `key`. */
 export class OutcomeUnknownError extends LockServiceError {
     private constructor();
     readonly key: string;
 }
 
-/** The way to a cell. It connects at its first call. */
+/** A client for a cell. It connects on its first call. */
 export class Client {
     constructor(options?: ClientOptions);
-    /** Waits for a lock, also through outages once the client has reached the cell. */
+    /** Waits for a lock. Once the client has reached the cell, the wait also continues through outages. */
     lock(name: string, options?: LockOptions): Promise<Lock>;
     /**
-     * Holds a lock while `work` runs. The signal of the options and `close` abort the lock's signal.
-     * Rejects with `lock-lost` if the lock was lost and the work never noticed.
+     * Holds a lock while `work` runs. Aborting `options.signal` or calling `close` aborts the lock's signal. Rejects
+     * with `lock-lost` if the lock was lost and `work` never noticed.
      */
     withLock<T>(name: string, work: (lock: Lock) => T | Promise<T>, options?: LockOptions): Promise<T>;
     /**
-     * Calls `lead` each time this program becomes the leader. It must end soon after the lock's signal has aborted.
-     * The candidacy ends with the signal of the options, with `close`, or if `lead` ends while it still leads.
-     * But after a temporary error of the client, or any error with `retryOnError`, the program queues again.
+     * Calls `lead` each time this process becomes the leader. `lead` must return soon after the lock's signal has
+     * aborted. The candidacy terminates when `options.signal` aborts, on `close`, or if `lead` returns or fails while
+     * it is still the leader. However, after a temporary client error, or any error with `retryOnError`, the candidate
+     * rejoins the queue.
      */
     elect(name: string, lead: (lock: Lock) => unknown, options?: ElectionOptions): Promise<void>;
-    /** Who leads an election now. */
+    /** Resolves to the current leader of an election. */
     leader(name: string, options?: Abortable): Promise<Leader | null>;
     /** Yields what `leader` resolves to, now and after each change. It may skip changes. */
     watchLeader(name: string, options?: Abortable): AsyncGenerator<Leader | null, void, void>;
-    /** Opens a session for requests of your own, such as for ephemeral files. */
+    /** Opens a session for raw requests, for example to create ephemeral files. */
     session(options?: Abortable): Promise<Session>;
-    /** Keeps an instance registered until you close the result, or the program ends. */
+    /** Keeps an instance registered until you close the result or the process exits. */
     register(service: string, instance: Instance, options?: RegisterOptions): Promise<Registration>;
     /** The instances that are up and have all these tags. */
     resolve(
@@ -244,11 +272,11 @@ export class Client {
     ): AsyncGenerator<Awaited<ReturnType<Client['resolve']>>, void, void>;
     /** Reads a file, or rejects with `no-such-node`. */
     read(name: string, options?: Abortable): Promise<File>;
-    /** Writes a file and the directories above it. Resolves to its version. */
+    /** Writes a file, creating its parent directories. Resolves to the file's version. */
     write(name: string, content: string | Uint8Array, options?: WriteOptions): Promise<string>;
-    /** Deletes a file or an empty directory, and says whether there was one. */
+    /** Deletes a file or an empty directory, and resolves to whether it existed. */
     delete(name: string, options?: Omit<WriteOptions, 'ifMissing'>): Promise<boolean>;
-    /** The names in a directory, without its own name before them. A missing directory has none. */
+    /** The relative names of a directory's children. A missing directory has none. */
     list(directory: string, options?: Abortable): Promise<string[]>;
     /** Yields the file now and after each change, or null while it is missing. It may skip versions. */
     watch(name: string, options?: Abortable): AsyncGenerator<File | null, void, void>;
@@ -257,13 +285,14 @@ export class Client {
      * no files. The changes of a transaction appear together. The client keeps all these files in memory, so do not change them.
      */
     watchDirectory(directory: string, options?: Abortable): AsyncGenerator<Map<string, File>, void, void>;
-    /** Sends any request of the HTTP API, with retries. */
+    /** Sends a raw HTTP API request, with retries. */
     request(method: string, path: string, options?: RequestOptions): Promise<Reply>;
     /**
-     * Ends all locks, candidacies, registrations and watches. The work of `withLock` or `elect` is told as at a loss. It keeps its
-     * lock, and can read and write, until it ends or the timeout is over. For half that time it can also take further locks, until it
-     * has seen the stop. This call waits for that work. It does not wait for the work under a lock from `lock`, so stop
-     * that first.
+     * Releases all locks, and stops all candidacies, registrations and watches. A callback of `withLock` or `elect` is
+     * notified in the same way as for a lost lock. It keeps its lock, and can read and write, until it returns or the
+     * timeout expires. For half the timeout it can also acquire additional locks, until it has seen the stop request.
+     * `close` waits for such callbacks. It does not wait for code that uses a lock from `lock`, so stop that code
+     * first.
      */
     close(): Promise<void>;
 }

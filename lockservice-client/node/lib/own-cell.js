@@ -81,7 +81,7 @@ class OwnCell {
         this.#homes.clear();
         this.#neighbours.clear();
         this.#settings.log(
-            `no address answers for the cell ${former} any more, so this client follows the cell ` +
+            `no address responds for the cell ${former} any more, so this client follows the cell ` +
                 `${other || 'without an id'} at ${address.origin}. ` +
                 'Unless the cell was restored or created again, check the addresses',
         );

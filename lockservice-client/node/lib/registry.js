@@ -52,7 +52,7 @@ class Registration {
     /** @param {AbortSignal} signal */
     async #start(signal) {
         const { starts, cell } = this.#sessions;
-        let why = 'the cell has not answered an earlier start';
+        let why = 'an earlier call got no response from the cell';
         if (!starts.isInOutage()) {
             try {
                 return await this.#entry.send({ signal, isBackground: false });
@@ -146,7 +146,7 @@ class Registration {
         await pause(this.#sessions.cell.settings.timeoutMs, [...this.#ends(given), report.answered.signal]);
         if (!report.answered.signal.aborted) {
             this.#ends(given).forEach((each) => each?.throwIfAborted());
-            const late = `the cell does not have the report of ${this.#entry.name} yet; the client keeps sending it`;
+            const late = `the cell has not received the status of ${this.#entry.name} yet; the client keeps sending it`;
             throw new LockServiceError('unavailable', late);
         }
         if (report.refusal) throw report.refusal;

@@ -20,8 +20,8 @@ function parsed(reply) {
     } catch {
         // It is not the JSON of a replica.
     }
-    const advice = reply.status >= 500 ? 'check that the proxy reaches the cell' : 'check http or https';
-    throw new Error(`status ${reply.status} came from something else than a replica; ${advice}`);
+    const advice = reply.status >= 500 ? 'check that the proxy reaches the cell' : 'check the scheme (http or https)';
+    throw new Error(`status ${reply.status} did not come from a replica; ${advice}`);
 }
 
 class Replica {
@@ -85,7 +85,9 @@ class Replica {
         if (isOwn) return reply;
         // An attempt from before the client knew an id has run there.
         attempt.isSent = !refusesId;
-        throw new Error(refusesId ? `${reply.json.detail} (wrong-cell-id)` : `the other cell ${named} has answered`);
+        throw new Error(
+            refusesId ? `${reply.json.detail} (wrong-cell-id)` : `the other cell ${named} responded instead`,
+        );
     }
 
     /** @param {import('./attempt.js').Attempt} attempt */

@@ -106,7 +106,7 @@ class Session {
     async rely(signal, limitMs = Infinity) {
         const ms = Math.min(limitMs, this.#cell.settings.timeoutMs);
         if (!(await this.until(() => this.#leftMs() > 0, ms, signal))) {
-            throw unavailable(new Error('the cell does not confirm the session'));
+            throw unavailable(new Error('the cell has not confirmed the session'));
         }
         this.isReliedOn = true;
         this.#watchLease();
@@ -166,12 +166,13 @@ class Session {
                 kept = (await (timing.isPoll ? send() : cell.keepAlives.run(() => Infinity, options, send))).json;
             } catch (error) {
                 if (cell.refusing.aborted) return;
-                if (hasCode(error, 'session-expired')) this.lose('the cell has ended the session');
+                if (hasCode(error, 'session-expired'))
+                    this.lose('the cell reported that the session has expired or was closed');
                 failures++;
                 const isUrgent = elapsed() >= waitMs || this.#spareMs() <= 0;
                 if (!isUrgent) await pause(spreadMs(this.#spareMs()), [this.ended, this.#queued.signal], true);
                 if (timing.isPoll || this.ended.aborted) continue;
-                if (failures <= 2) log(`session ${this.id} is not renewed yet: ${error}`);
+                if (failures <= 2) log(`session ${this.id} has not been renewed yet: ${error}`);
                 await pause(Math.min(backoffMs(4), leaseMs / 24), [this.ended], true);
                 continue;
             } finally {
@@ -181,7 +182,7 @@ class Session {
             for (const { seq, type } of kept.events) {
                 ack = seq;
                 this.wasGranted ||= type === 'lock-acquired';
-                if (type === 'lock-lost' || type === 'events-dropped') this.lose('the lock was taken away');
+                if (type === 'lock-lost' || type === 'events-dropped') this.lose('the lock was revoked');
             }
             this.#trust(elapsed, (kept.waitedMs ?? 0) + kept.remainingMs);
             this.#renewed.abort();
@@ -201,7 +202,7 @@ class Session {
 
     /** Stops the keep-alives, and tells the program. @param {string} why */
     #end(why) {
-        const error = this.#errorOf(`${this.loss ? 'is lost' : 'has ended'}: ${why}`);
+        const error = this.#errorOf(`${this.loss ? 'is lost' : 'is closed'}: ${why}`);
         this.#ended.abort(error);
         this.#told.abort(error);
     }
@@ -227,7 +228,7 @@ class Session {
             this.deleted = first.then((isGone) => (isGone ? undefined : this.#deleteAtLast()));
         }
         const closed = this.#closed;
-        this.#end('this program has closed it');
+        this.#end('the application has closed it');
         if (isBackground) return closed;
         // The attempts may have begun in the background, and Node would end while the caller waits.
         const running = setInterval(() => {}, LONGEST_WAIT_MS);

@@ -123,8 +123,8 @@ class Sessions {
         this.cell.refuseCalls();
         for (const { acquired } of this.running.keys()) {
             this.cell.settings.log(
-                `the client closes, but the work under ${acquired.name} has not ended; its lock stays until the ` +
-                    "lease ends. End the work sooner, or raise the client's timeoutMs",
+                `the client closes, but the work under ${acquired.name} has not ended; it stays locked until the ` +
+                    "lease expires. Finish the work sooner, or raise the client's timeoutMs",
             );
         }
         // If the work has not stopped, its leases run out.

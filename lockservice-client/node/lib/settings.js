@@ -54,14 +54,14 @@ class Settings {
             .filter(Boolean)
             .map(address);
         if (new Set(this.addresses.map((each) => each.protocol)).size !== 1) {
-            throw new TypeError('give at least one address of the cell, and either all with http or all with https');
+            throw new TypeError('give at least one address of the cell; all addresses must use http, or all https');
         }
         this.cellId = String(options.cellId || variable('CELL_ID') || '')
             .trim()
             .toLowerCase();
         if (!/^([0-9a-f]{16})?$/.test(this.cellId)) {
             throw new TypeError(
-                `'${this.cellId}' is not the id of a cell; give the 16 digits that \`lockctl status\` shows`,
+                `'${this.cellId}' is not the id of a cell; give the 16 hexadecimal digits that \`lockctl status\` shows`,
             );
         }
         this.isTls = this.addresses[0].protocol === 'https:';

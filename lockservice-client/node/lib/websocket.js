@@ -11,7 +11,7 @@ const [FINAL_BIT, MASK_BIT, LONG_LENGTH] = [0x80, 0x80, 126];
 const NORMAL_CLOSURE = Buffer.from([0x03, 0xe8]);
 
 const LARGEST_MESSAGE = 32_768;
-const NO_CHANNEL = 'the other side does not follow the protocol; check the proxy, or set channel: false';
+const NO_CHANNEL = 'the peer violated the protocol; check the proxy, or set channel: false';
 
 /** The headers that ask for a channel, and the proof with which the other side agrees. */
 function upgrade() {

@@ -108,7 +108,7 @@ class Work {
             return session.close().then(unlink);
         });
         if (!session.loss || this.#isTold || this.#isLeader) return result;
-        throw new LockServiceError('lock-lost', `${grant.name} was lost during the work, because ${session.loss}`);
+        throw new LockServiceError('lock-lost', `${grant.name} was lost while it was held, because ${session.loss}`);
     }
 
     /** Aborts with the session, and when the work has had its time to stop. @param {AbortSignal} told */

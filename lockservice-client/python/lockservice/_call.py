@@ -401,8 +401,8 @@ class Call:
         self._asks &= self._deadline - now >= 0.05
 
     def _failure(self) -> Error:
-        last = self._refusal or self._last or TimeoutError(f"no complete answer within {self._now():.1f} s")
-        tried = f"the attempt at {self._where} ended with: {last}"
+        last = self._refusal or self._last or TimeoutError(f"no complete response within {self._now():.1f} s")
+        tried = f"the attempt at {self._where} failed: {last}"
         error: Error
         if self._may_be_done or (self._is_write and any(each.is_sent for each in self._open)):
             key = {"key": self._headers["Idempotency-Key"]}
@@ -410,6 +410,6 @@ class Call:
         elif isinstance(last, Error) and (last is self._refusal or last.code == "unauthenticated"):
             return last
         else:
-            error = Unavailable("unavailable", f"the cell does not serve this call; {tried}")
+            error = Unavailable("unavailable", f"the cell did not execute the request; {tried}")
         error.__cause__ = last
         return error

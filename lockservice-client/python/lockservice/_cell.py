@@ -59,7 +59,7 @@ class Turns:
                 free.get(timeout=min(timeout, POLL_INTERVAL_SECONDS) if is_over else timeout)
                 break
             if not is_over or is_over() or started.elapsed() >= timeout:
-                raise Unavailable("unavailable", f"{_MAX_AT_ONCE} earlier calls have taken all the time of this one")
+                raise Unavailable("unavailable", f"{_MAX_AT_ONCE} earlier calls used up the timeout of this call")
         try:
             yield
         finally:

@@ -60,7 +60,9 @@ def changes(
                 if since is None and not (cell.is_temporary(error) if seen else sessions.starts.outlasts(start, error)):
                     raise
                 if since is None or failures:
-                    log.warning("the watch of %s %s: %s", name, "begins again" if seen else "has not begun yet", error)
+                    log.warning(
+                        "the watch of %s %s: %s", name, "begins again" if seen else "has not started yet", error
+                    )
                 since, failures = None, failures + 1
                 pause(spread() if failures == 1 else backoff(failures), sessions.is_closing)
     finally:

@@ -92,7 +92,7 @@ class Channel:
     def close(self, why: object) -> None:
         self.is_retired = True
         for number in list(self._pending):
-            self._end(number).end(OSError(f"the channel has ended: {why}"))
+            self._end(number).end(OSError(f"the channel was closed: {why}"))
         self._settle()
 
     def _settle(self) -> None:
@@ -121,7 +121,7 @@ class Channel:
         if len(text) > LARGEST_MESSAGE or (is_full if _is_counted(number) else is_held_up):
             attempt.end(None)
         elif not attempt.may_send():
-            attempt.end(NotSent("the call has ended"))
+            attempt.end(NotSent("the call has already finished"))
         else:
             if _is_counted(number):
                 self._requests += 1

@@ -1,4 +1,4 @@
-"""What programs call."""
+"""The public client API."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ _FILES_VIEW = {"Lockservice-View": "files"}
 
 @dataclass(frozen=True)
 class Leader:
-    """The winner of an election."""
+    """The leader of an election."""
 
     client: str
     note: str
@@ -40,16 +40,17 @@ class Leader:
 
 
 class Client:
-    """The way to a cell, for any number of threads. It connects at its first call. All times are in seconds.
+    """A thread-safe client for a cell. It connects on its first call. All times are in seconds.
 
-    The arguments up to `token_file` default to the variables that lockctl reads, such as LOCKSERVICE_CELL. Operators
-    see `name` beside a lock. `lease` is how long the cell keeps the locks of a silent program, and `timeout` how long a
-    call tries to reach the cell. With `cell_id`, the client uses only the cell with that id. With
-    `discover_replicas=False`, it uses only the given addresses: the first that serves. With `channel=False`, all
-    requests go by plain HTTP instead of over one WebSocket, and each waiting one takes a connection.
+    The arguments up to `token_file` default to the environment variables that lockctl reads, such as LOCKSERVICE_CELL.
+    `name` is shown to operators with the client's locks. `lease` is how long the cell keeps the locks of an
+    unresponsive client, and `timeout` is how long a call tries to reach the cell. With `cell_id`, the client uses only
+    the cell with that id. With `discover_replicas=False`, it uses only the given addresses, and picks the first that is
+    available. With `channel=False`, all requests use plain HTTP instead of one WebSocket, and each waiting request
+    occupies a connection.
 
-    With `start_in_background=True`, the program can start during an outage. After a temporary error, `register` returns
-    and goes on in the background, and watches and `follow` keep trying for their first value.
+    With `start_in_background=True`, the application can start during an outage. After a temporary error, `register`
+    returns and keeps retrying in the background, and watches and `follow` keep retrying until their first value.
     """
 
     def __init__(
@@ -87,10 +88,11 @@ class Client:
     def lock(
         self, name: str, *, wait: float | None = None, shared: bool = False, note: str = "", lock_delay: float = 0
     ) -> Lock:
-        """A lock to use in `with`. That raises LockHeld after `wait` seconds; by default it waits without limit.
+        """Returns a lock to use in `with`, which raises LockHeld after `wait` seconds. By default it waits forever.
 
-        The block ends with LockLost if the lock was lost and the work never noticed. A lock is not reentrant: inside
-        the same thread's or task's own block, a wait without limit raises an Error with the code `deadlock`.
+        The block raises LockLost on exit if the lock was lost and your code never noticed. A lock is not reentrant: if
+        the same thread or task is already in a block that holds it, an unlimited wait raises an Error with the code
+        `deadlock`.
         """
         return Lock(self._sessions, name, _lock_fields(shared, note, lock_delay), wait)
 
@@ -125,13 +127,15 @@ class Client:
         lock_delay: float = 0,
         retry_on_error: bool = False,
     ) -> object:
-        """Calls `lead` each time this program becomes the leader. It must return soon after the lock is lost.
+        """Calls `lead` each time this process becomes the leader. `lead` must return soon after the lock is lost.
 
-        The candidacy ends with `close`, or if `lead` returns or fails by itself while it still leads. After a temporary
-        error of the client, or any error with `retry_on_error`, the program hands over, pauses and queues again.
+        The candidacy terminates on `close`, or if `lead` returns or fails on its own while it is still the leader.
+        After a temporary client error, or any error with `retry_on_error`, the candidate gives up leadership, backs off
+        and rejoins the queue.
 
-        If `lead` is an `async def`, await the result. Cancelling that task ends the candidacy too. Work that looks at
-        its lock is then asked to stop. It is cancelled after half the timeout, unless it has seen that request.
+        If `lead` is an `async def`, await the result. Cancelling that task also terminates the candidacy. A callback
+        that checks its lock is then asked to stop. It is cancelled after half the timeout, unless it has seen the stop
+        request.
         """
         candidacy = Candidacy(self._sessions, name, _lock_fields(False, note, lock_delay), retry_on_error)
         if inspect.iscoroutinefunction(lead):
@@ -140,7 +144,7 @@ class Client:
         return None
 
     def leader(self, name: str) -> Leader | None:
-        """Who leads an election now."""
+        """Returns the current leader of an election."""
         try:
             holders = self.request("GET", path_of("locks", name) + "?entries=1").json()["holders"]
         except NotFound:
@@ -153,7 +157,7 @@ class Client:
         return changes(self._sessions, name, f"/v1/events?name={quote(name)}", lambda _: self.leader(name))
 
     def session(self) -> Session:
-        """Opens a session for requests of your own, such as for ephemeral files."""
+        """Opens a session for raw requests, for example to create ephemeral files."""
         session = self._sessions.open()
         try:
             session._rely()
@@ -175,10 +179,11 @@ class Client:
         check: Mapping[str, object] | None = None,
         down: str | None = None,
     ) -> Registration:
-        """Keeps an instance registered until you close the result, or the program ends.
+        """Keeps an instance registered until you close the result or the process exits.
 
-        With `check`, such as `{"http": "/health"}`, it gets traffic only while the cell's checks succeed. The HTTP API
-        has all fields. With a reason in `down`, it gets none before `Registration.report_up`.
+        With `check`, such as `{"http": "/health"}`, the instance receives traffic only while the cell's health checks
+        pass. The HTTP API documents all fields. With a reason in `down`, it receives no traffic until
+        `Registration.report_up` is called.
         """
         described: dict[str, Any] = {"tags": _tags(tags), "metadata": dict(metadata or {}), "weight": weight}
         if check is not None:
@@ -188,7 +193,7 @@ class Client:
         return Registration(self._sessions, service, instance, {"address": address, "port": port, **described})
 
     def resolve(self, service: str, *, tags: Sequence[str] = ()) -> list[Instance]:
-        """The instances that are up and have all these tags."""
+        """Returns the instances that are up and have all the given tags."""
         return _instances(self.request("GET", _service_path(service, tags)).json())
 
     def follow(self, service: str, *, tags: Sequence[str] = ()) -> Iterator[list[Instance]]:
@@ -210,9 +215,10 @@ class Client:
         sequencer: str | None = None,
         key: str | None = None,
     ) -> str:
-        """Writes a file and the directories above it. Returns its version.
+        """Writes a file, creating its parent directories. Returns the file's version.
 
-        With `sequencer`, the cell refuses the write unless that lock is still held. `key` is that of an OutcomeUnknown.
+        With `sequencer`, the cell rejects the write unless that lock is still held. To retry a write that raised
+        OutcomeUnknown, pass that error's `key`.
         """
         body = content.encode() if isinstance(content, str) else memoryview(content).tobytes()
         headers = _conditions(if_version, if_missing, sequencer, key)
@@ -221,7 +227,7 @@ class Client:
     def delete(
         self, name: str, *, if_version: str | None = None, sequencer: str | None = None, key: str | None = None
     ) -> bool:
-        """Deletes a file or an empty directory, on conditions as for `write`. Returns False if there was none."""
+        """Deletes a file or an empty directory, with conditions as for `write`. Returns False if it did not exist."""
         try:
             self.request("DELETE", path_of("nodes", name), None, _conditions(if_version, False, sequencer, key))
         except NotFound:
@@ -233,7 +239,7 @@ class Client:
         return True
 
     def list(self, directory: str) -> builtins.list[str]:
-        """The names in a directory, without its own name before them. A missing directory has none."""
+        """Returns the relative names of a directory's children. A missing directory has none."""
         path, after, names = path_of("nodes", directory) + "?children=true", "", []
         while True:
             try:
@@ -269,19 +275,19 @@ class Client:
     def request(
         self, method: str, path: str, body: Any = None, headers: Mapping[str, str] | None = None, *, wait: float = 0
     ) -> Response:
-        """Sends any request of the HTTP API, with retries. A `body` other than bytes goes as JSON.
+        """Sends a raw HTTP API request, with retries. A `body` other than bytes is sent as JSON.
 
-        If the request has a `waitMs`, give that time as `wait` too.
+        If the request has a `waitMs`, also pass that time as `wait`.
         """
         return self._sessions.request(method, path, body, headers or {}, wait)
 
     def close(self) -> None:
-        """Ends all locks, candidacies, registrations and watches.
+        """Releases all locks, and stops all candidacies, registrations and watches.
 
-        The work of a `with` or an `elect` is told as at a loss. It keeps its lock, and can read and write, until it
-        ends or the timeout is over. For half that time it can also take further locks, until it has seen the stop. This
-        call waits for that work, unless its own thread runs some. It does not wait for the work under a lock from
-        `acquire`, so stop that first.
+        A `with` block or an `elect` callback is notified in the same way as for a lost lock. It keeps its lock, and can
+        read and write, until it finishes or the timeout expires. For half the timeout it can also acquire additional
+        locks, until it has seen the stop request. `close` waits for such code, unless the calling thread is itself
+        running some of it. It does not wait for code that uses a lock from `acquire`, so stop that code first.
         """
         self._sessions.close()
 

@@ -41,7 +41,7 @@ class Connections:
         connection = connection or self._connect(attempt.left())
         if not attempt.may_send():
             self._keep(connection)
-            raise NotSent("the call has ended")
+            raise NotSent("the call has already finished")
         try:
             line = connection.sock
             line.settimeout(attempt.stall if is_quick else attempt.left())

@@ -49,7 +49,9 @@ class Directory:
         started, rounds = Stopwatch(), 0
         while self._revision < self._loaded_at or not all(self._files.values()):
             if started.elapsed() >= self._sessions.cell.timeout:
-                raise Unavailable("unavailable", f"{self._name} changes faster than the client reads; watch less")
+                raise Unavailable(
+                    "unavailable", f"{self._name} changes faster than the client can read; watch fewer files"
+                )
             if not self._catch_up():
                 rounds += 1
                 pause(backoff(rounds), self._sessions.is_closing)

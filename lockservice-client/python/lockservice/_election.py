@@ -80,7 +80,7 @@ class _Term:
             with suppress(Error):
                 body, timing = {"sequencer": self.held.sequencer}, Timing(BRIEF_SECONDS)
                 if not self._session._cell.request("POST", "/v1/sequencers/check", body, None, timing).json()["valid"]:
-                    self._session._end("the lock was taken away")
+                    self._session._end("the lock was revoked")
         return self.held.is_held()
 
     def has_stepped_down(self) -> bool:
@@ -166,7 +166,7 @@ class Candidacy:
         elif term.has_stepped_down():
             term.log_end("the leader has stepped down")
         else:
-            term.log_end("the work has returned" if failure is None else "the work has failed")
+            term.log_end("its work has ended" if failure is None else "its work has failed")
         if term.started.elapsed() >= _STEADY_SECONDS:
             self._next_pause = _FIRST_PAUSE_SECONDS
         if not still_leads:

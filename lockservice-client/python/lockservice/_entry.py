@@ -74,7 +74,7 @@ class Entry:
             return
         # The drain of a program that stops must not take the entry from its successor.
         if owner != session.id and self._stored != self.wanted:
-            raise Error("node-exists", f"another program has replaced {self}; give each program an id of its own")
+            raise Error("node-exists", f"another process has replaced {self}; give each process its own id")
 
     def _put(self, session: Session, status: Status, key: str | None) -> None:
         headers = {"Lockservice-Session": session.id, **({"Idempotency-Key": key} if key else {})}

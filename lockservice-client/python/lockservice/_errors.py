@@ -1,4 +1,4 @@
-"""What a call can raise."""
+"""The exceptions that a call can raise."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Any
 
 
 class Error(Exception):
-    """A call has failed. `code` is the cell's problem code or one of the client, and `problem` has all fields."""
+    """A call failed. `code` is a problem code of the cell or the client, and `problem` contains all fields."""
 
     def __init__(self, code: str, detail: str, problem: dict[str, Any] | None = None) -> None:
         super().__init__(code, detail, problem)
@@ -19,11 +19,11 @@ class Error(Exception):
 
 
 class Unavailable(Error):
-    """The cell did not answer in time, and the call has had no effect."""
+    """The cell did not respond in time, and the call had no effect."""
 
 
 class OutcomeUnknown(Error):
-    """A write may have been executed. To find out, repeat it within a few minutes with this `key`."""
+    """A write may have been executed. To find out, retry it within a few minutes with this `key`."""
 
     @property
     def key(self) -> str:
@@ -31,11 +31,11 @@ class OutcomeUnknown(Error):
 
 
 class LockHeld(Error):
-    """Somebody else holds the lock, or its lock-delay still runs."""
+    """Another holder has the lock, or its lock-delay has not expired."""
 
 
 class LockLost(Error):
-    """A block has lost its lock, and its work never noticed. Others may have held the lock meanwhile."""
+    """A critical section lost its lock without noticing. Others may have held the lock in the meantime."""
 
 
 class NotFound(Error):
@@ -43,15 +43,15 @@ class NotFound(Error):
 
 
 class VersionMismatch(Error):
-    """The file is not in the version that the write asked for."""
+    """The file's version is not the one that the write required."""
 
 
 class SessionExpired(Error):
-    """The session has ended."""
+    """The session has expired or was closed."""
 
 
 class Closed(Error):
-    """This program has closed what the call needs."""
+    """The application has closed a resource that the call needs."""
 
 
 _BY_CODE = {

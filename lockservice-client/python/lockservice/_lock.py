@@ -1,4 +1,4 @@
-"""Locks. Each has a session of its own, so that closing it undoes every request, also one that arrives late."""
+"""Locks. Each has its own session, so that closing the session undoes every request, even one that arrives late."""
 
 # asyncio is imported only where it is used, because that takes longer than all the rest.
 
@@ -63,7 +63,7 @@ class Lock:
         self._is_released = False
 
     def acquire(self) -> Lock:
-        """Waits for the lock, also through outages once the client has reached the cell."""
+        """Waits for the lock. Once the client has reached the cell, the wait also continues through outages."""
         return self._acquire_for(self._block(), self._sessions.enclosing())
 
     def _block(self) -> Block:
@@ -82,7 +82,7 @@ class Lock:
 
     def _acquire_for(self, block: Block, enclosing: tuple[Session, ...]) -> Lock:
         if self._is_used:
-            raise RuntimeError(f"this object stands for one hold; call lock('{self.name}') again")
+            raise RuntimeError(f"this object represents a single hold; call lock('{self.name}') again")
         self._enclosing = () if self._is_candidate else enclosing
         is_nested = self._sessions.is_blocked_by_itself(block)
         nested = f"this thread or task already holds {self.name}, and a lock is not reentrant; use the outer hold"
@@ -94,7 +94,7 @@ class Lock:
             self._acquire()
         except BaseException as error:
             if isinstance(error, LockHeld):
-                advise(error, nested if is_nested else "give a longer wait, or try again later")
+                advise(error, nested if is_nested else "wait longer, or try again later")
             if self._session:
                 # A cell that has not answered must not delay the caller a second time.
                 left = BRIEF_SECONDS + min(0, self._left())
@@ -175,15 +175,15 @@ class Lock:
         self._is_granted = True
 
     def remaining(self) -> float:
-        """For how many seconds the lock is certainly held without another reply of the cell."""
+        """Returns how many seconds the lock is guaranteed to be held without another response from the cell."""
         return self._session.remaining() if self._session and self._is_granted else 0
 
     def is_held(self) -> bool:
-        """Asks only this machine's clock. Once it is False after the grant, it stays so."""
+        """Checks only the local clock. Once it has returned False after the grant, it always returns False."""
         return self.remaining() > 0
 
     def state(self) -> Literal["held", "stopping", "lost", "released"]:
-        """Tells a graceful shutdown from a loss. While the state is "stopping", the lock is still safe to use."""
+        """Distinguishes a stop request from a lost lock. In the state "stopping", the lock is still safe to use."""
         if self.is_held():
             return "held"
         if self._session and self._is_granted and self._session._left() > 0:
@@ -191,13 +191,13 @@ class Lock:
         return "lost" if self._session and self._is_granted and self._session._loss else "released"
 
     def step_down(self) -> None:
-        """Requests a stop, from any thread. When the callback has returned, the program hands over and queues again."""
+        """Requests a stop, from any thread. When the callback returns, the leader resigns and rejoins the queue."""
         if not self._is_candidate or not self._session:
             raise RuntimeError(f"{self.name} is not the lock of an election; release the lock instead")
         self._session._request_stop()
 
     def wait_lost(self, timeout: float | None = None) -> bool:
-        """Waits until the lock may be lost, or is released. Returns False if the timeout came first."""
+        """Waits until the lock may be lost, or is released. Returns False if the timeout expires first."""
         return self._session.wait_lost(timeout) if self._session and self._is_granted else True
 
     async def lost(self) -> None:
@@ -208,7 +208,7 @@ class Lock:
             await asyncio.sleep(min(self.remaining(), 0.05))
 
     def release(self) -> None:
-        """Releases the lock or ends the wait for it, from any thread. A second call does nothing."""
+        """Releases the lock or cancels the wait for it, from any thread. A second call does nothing."""
         self._is_released = True
         if self._session:
             self._session._close(self._sessions.cell.timeout if self._is_granted else BRIEF_SECONDS)
@@ -242,7 +242,7 @@ class Lock:
     def _report_loss(self, error: object) -> None:
         is_success = error is None or (isinstance(error, SystemExit) and not error.code)
         if is_success and self._session and self._session._loss and not self._session._is_told:
-            raise LockLost("lock-lost", f"{self.name} was lost during the work, because {self._session._loss}")
+            raise LockLost("lock-lost", f"{self.name} was lost while it was held, because {self._session._loss}")
 
 
 def _runner() -> object:

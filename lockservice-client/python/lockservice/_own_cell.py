@@ -87,7 +87,7 @@ class OwnCell:
             self._search, self._homes, self._neighbours = None, set(), set()
             self._hurries_until = time.monotonic() + _HURRY_SECONDS
             log.warning(
-                "no address answers for the cell %s any more, so this client follows the cell %s at %s."
+                "no address responds for the cell %s any more, so this client follows the cell %s at %s."
                 " Unless the cell was restored or created again, check the addresses",
                 own,
                 other or "without an id",

@@ -1,4 +1,4 @@
-"""Instances of services."""
+"""Service instances."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _ANSWER_POLL_INTERVAL_SECONDS = 0.01
 
 @dataclass(frozen=True)
 class Instance:
-    """A program that offers a service. `weight` is its share of the load."""
+    """An instance of a service. `weight` is its share of the load."""
 
     id: str
     address: str
@@ -42,7 +42,7 @@ class _Report:
 
 
 class Registration:
-    """An instance that a thread keeps registered, with the status of the last report."""
+    """An instance that a background thread keeps registered, with the last reported status."""
 
     def __init__(self, sessions: Sessions, service: str, instance: str, fields: dict[str, Any]) -> None:
         self._sessions = sessions
@@ -59,7 +59,7 @@ class Registration:
 
     def _start(self) -> None:
         self._sessions.check_open()
-        why: object = "the cell has not answered an earlier start"
+        why: object = "an earlier call got no response from the cell"
         if not self._sessions.starts.is_in_outage():
             try:
                 self._entry.send()
@@ -127,10 +127,10 @@ class Registration:
         return Closed("closed", f"the registration of {self._entry} is closed; register again")
 
     def wait_started(self, timeout: float | None = None) -> bool:
-        """Waits until the cell has registered the instance for the first time. Returns False if the timeout came first.
+        """Waits until the cell has first registered the instance. Returns False if the timeout expires first.
 
-        Raises Closed after a close, and the cell's refusal if it has refused the last attempt. The client tries on
-        after a refusal, so you may ask again.
+        Raises Closed after a close, or the cell's error if the cell rejected the last attempt. The client keeps
+        retrying after a rejection, so you can call this method again.
         """
         started = Stopwatch()
         while not self._entry.has_started:
@@ -144,19 +144,19 @@ class Registration:
         return True
 
     def report_up(self) -> None:
-        """Reports that the instance should get traffic. That overrides neither its check nor an operator's drain.
+        """Reports that the instance should receive traffic. This does not override its check or an operator's drain.
 
-        Returns when the cell has the report. Raises Unavailable after the client's timeout, or the cell's refusal. In
-        both cases the client keeps the last report, and sends it until the cell has it.
+        Returns when the cell has received the status. Raises Unavailable after the client timeout, or the cell's error
+        if the cell rejects the status. In both cases the client keeps sending the latest status until the cell has it.
         """
         self._report({})
 
     def report_down(self, reason: str) -> None:
-        """Reports that the instance does not work. See `report_up`."""
+        """Reports that the instance is unhealthy. See `report_up`."""
         self._report(status_of("down", reason))
 
     def drain(self, reason: str) -> None:
-        """Reports that the instance still works, but should get no new requests. See `report_up`."""
+        """Reports that the instance is still healthy, but should receive no new requests. See `report_up`."""
         self._report(status_of("draining", reason))
 
     def _report(self, status: Status) -> None:
@@ -165,7 +165,7 @@ class Registration:
             self._reports.put(report)
         pause(self._sessions.cell.timeout, lambda: report.is_answered or self._is_over(), _ANSWER_POLL_INTERVAL_SECONDS)
         if not report.is_answered:
-            late = f"the cell does not have the report of {self._entry} yet; the client keeps sending it"
+            late = f"the cell has not received the status of {self._entry} yet; the client keeps sending it"
             raise self._closed() if self._is_over() else Unavailable("unavailable", late)
         if report.refusal:
             raise report.refusal

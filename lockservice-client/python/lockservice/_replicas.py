@@ -81,13 +81,21 @@ class Replicas:
         """The answer of a proxy or of another cell is like none."""
         response = Response(*reply)
         if not _is_of_a_replica(response):
-            advice = "check that the proxy reaches the cell" if response.status >= 500 else "check http or https"
-            return OSError(f"status {response.status} came from something else than a replica; {advice}")
+            advice = (
+                "check that the proxy reaches the cell"
+                if response.status >= 500
+                else "check the scheme (http or https)"
+            )
+            return OSError(f"status {response.status} did not come from a replica; {advice}")
         named = response.headers.get("Lockservice-Cell-Id", "")
         refuses_id = response.status == 421 and response.json()["code"] == "wrong-cell-id"
         if not self.own.accepts(replica.address, named, response.status, refuses_id):
             # An attempt from before the client knew an id has run there.
-            return NotSent(refusal(response.json())) if refuses_id else OSError(f"the other cell {named} has answered")
+            return (
+                NotSent(refusal(response.json()))
+                if refuses_id
+                else OSError(f"the other cell {named} responded instead")
+            )
         return response
 
     def in_order(self) -> list[Replica]:

@@ -1,4 +1,4 @@
-"""Sessions, and the leases that a program may rely on."""
+"""Sessions, and the leases that an application can rely on."""
 
 from __future__ import annotations
 
@@ -164,8 +164,8 @@ class Sessions:
         unfinished = sorted(each._lock_name for each in self._own() if each._worker)
         if unfinished and self._warned.acquire(blocking=False):
             log.warning(
-                "the client closes, but the work under %s has not ended; its locks stay until their lease ends. "
-                "End the work sooner, or raise the client's timeout",
+                "the client closes, but the work under %s has not ended; it stays locked until the lease expires. "
+                "Finish the work sooner, or raise the client's timeout",
                 ", ".join(unfinished),
             )
         # If the work has not stopped, its leases run out.
@@ -187,7 +187,7 @@ def _close_all() -> None:
 
 
 class Session:
-    """A session that a thread keeps alive. It is lost for good when its lease may have run out."""
+    """A session that a background thread keeps alive. It is permanently lost once its lease may have expired."""
 
     def __init__(
         self, client: Sessions, opened: dict[str, Any], sent: Stopwatch, enclosing: tuple[Session, ...]
@@ -256,7 +256,7 @@ class Session:
         return has_ended
 
     def remaining(self) -> float:
-        """For how many seconds the session certainly lives without another reply of the cell. 0 once it is lost."""
+        """Returns how many seconds the session is guaranteed to live without another response, or 0 once it is lost."""
         self._is_looked_at = True
         left = 0 if self._must_stop() else self._left()
         return 0 if self._report(left == 0) else left
@@ -271,7 +271,7 @@ class Session:
         return 0 if self._is_over else max(0, left)
 
     def wait_lost(self, timeout: float | None = None) -> bool:
-        """Waits until the session is lost or closed. Returns False if the timeout came first."""
+        """Waits until the session is lost or closed. Returns False if the timeout expires first."""
         self._is_looked_at = True
         self._wait(self._must_stop, timeout)
         return self._report(self._is_over or self._must_stop())
@@ -294,7 +294,7 @@ class Session:
         """Waits until the lease is certain. It may have run out while a reply was on its way."""
         self._wait(lambda: self._left() > 0 or is_over(), self._cell.timeout)
         if self._left() == 0 and not self._is_over:
-            raise Unavailable("unavailable", "the cell does not confirm the session")
+            raise Unavailable("unavailable", "the cell has not confirmed the session")
         self._is_relied_on = True
         self._check()
 
@@ -334,7 +334,7 @@ class Session:
                     path, sent = f"/v1/sessions/{self.id}/keepalive", Stopwatch()
                     kept = self._cell.request("POST", path, None, _JSON, timing, lambda: self._is_over).json()
             except SessionExpired:
-                self._end("the cell has ended the session")
+                self._end("the cell reported that the session has expired or was closed")
                 return
             except Closed:
                 return
@@ -344,7 +344,7 @@ class Session:
                     self._wait(lambda: self._is_queued, spread(self._spare()))
                 if not wait and not self._is_over:
                     if failures <= 2:
-                        log.warning("session %s is not renewed yet: %s", self.id, error)
+                        log.warning("session %s has not been renewed yet: %s", self.id, error)
                     time.sleep(min(backoff(4), self._lease / 24))
                 continue
             finally:
@@ -360,7 +360,7 @@ class Session:
     def _renewed(self, kept: dict[str, Any], sent: Stopwatch) -> None:
         types = {event["type"] for event in kept["events"]}
         if types & {"lock-lost", "events-dropped"}:
-            self._end("the lock was taken away")
+            self._end("the lock was revoked")
         with self._changed:
             # A late reply must not hide that the lease had run out.
             self._left()
@@ -383,7 +383,10 @@ class Session:
                 self._changed.notify_all()
 
     def close(self) -> None:
-        """Ends the session, with its locks and ephemeral files. If the cell does not answer, a thread tries on."""
+        """Closes the session, which releases its locks and deletes its ephemeral files.
+
+        If the cell does not respond, a background thread keeps retrying.
+        """
         self._close(self._cell.timeout)
 
     def _close(self, timeout: float) -> None:

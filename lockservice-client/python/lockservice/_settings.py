@@ -55,14 +55,16 @@ def addresses(cell: str | Sequence[str] | None) -> list[Address]:
     texts = cell.split(",") if isinstance(cell, str) else cell
     found = [_address(each.strip()) for each in texts if each.strip()]
     if len({each.tls for each in found}) != 1:
-        raise ValueError("give at least one address of the cell, and either all with http or all with https")
+        raise ValueError("give at least one address of the cell; all addresses must use http, or all https")
     return found
 
 
 def pinned_id(cell_id: str | None) -> str:
     text = (cell_id or _variable("CELL_ID") or "").strip()
     if not re.fullmatch("([0-9a-fA-F]{16})?", text):
-        raise ValueError(f"'{text}' is not the id of a cell; give the 16 digits that `lockctl status` shows")
+        raise ValueError(
+            f"'{text}' is not the id of a cell; give the 16 hexadecimal digits that `lockctl status` shows"
+        )
     return text.lower()
 
 

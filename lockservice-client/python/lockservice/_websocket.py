@@ -90,7 +90,7 @@ class WebSocket:
         while len(self._unread) >= 2:
             first, length = self._unread[:2]
             if length > _LONG_LENGTH or len(self._message) > LARGEST_MESSAGE:
-                raise OSError("the other side does not follow the protocol; check the proxy, or set channel=False")
+                raise OSError("the peer violated the protocol; check the proxy, or set channel=False")
             start = 2 if length < _LONG_LENGTH else 4
             end = start + (length if length < _LONG_LENGTH else int.from_bytes(self._unread[2:4], "big"))
             if len(self._unread) < end:

@@ -514,8 +514,8 @@ class ScenariosTest {
         driver.send("started");
         if (driver.language != Language.JAVA) {
             // The later registrations have not waited for the timeout.
-            driver.await(".*(has not answered an earlier start)", 1);
-            driver.await(".*(has not begun yet)", 3);
+            driver.await(".*(an earlier call got no response)", 1);
+            driver.await(".*(has not started yet)", 3);
         }
     }
 
