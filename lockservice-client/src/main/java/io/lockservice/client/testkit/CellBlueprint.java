@@ -57,7 +57,7 @@ final class CellBlueprint {
     }
 
     void name(String value) {
-        if (!NAME.matcher(value).matches() || value.equals(CellConfig.EMBEDDED_CELL)) {
+        if (!NAME.matcher(value).matches()) {
             throw new IllegalArgumentException(
                     "the name of a cell must have only lower-case letters, digits and '-', not " + value);
         }

@@ -221,7 +221,7 @@ class LockServiceCellTest {
         LockServiceCell.Builder builder = LockServiceCell.builder();
         assertThrows(IllegalArgumentException.class, () -> builder.replicas(0));
         assertThrows(IllegalArgumentException.class, () -> builder.replicas(8));
-        assertThrows(IllegalArgumentException.class, () -> builder.name("local"));
+        assertThrows(IllegalArgumentException.class, () -> builder.name("Local"));
         assertThrows(IllegalArgumentException.class, () -> builder.name("a/b"));
         assertThrows(IllegalArgumentException.class, () -> builder.leaderLeaseMs(1));
         assertThrows(IllegalArgumentException.class, () -> cell.pauseLeader(Duration.ZERO));
