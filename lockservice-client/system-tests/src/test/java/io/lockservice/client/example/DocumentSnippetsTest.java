@@ -75,9 +75,10 @@ class DocumentSnippetsTest {
     @Test
     void everySnippetStandsInATestThatRunsIt() throws IOException {
         String tests;
-        try (Stream<Path> files =
-                Stream.concat(Files.walk(Path.of("src/test/java")), Files.walk(Path.of("../src/test/java")))) {
-            tests = files.filter(file -> file.toString().endsWith(".java"))
+        try (Stream<Path> own = Files.walk(Path.of("src/test/java"));
+                Stream<Path> ofLibrary = Files.walk(Path.of("../src/test/java"))) {
+            tests = Stream.concat(own, ofLibrary)
+                    .filter(file -> file.toString().endsWith(".java"))
                     .map(DocumentSnippetsTest::squeezed)
                     .collect(Collectors.joining("\n"));
         }
