@@ -165,7 +165,8 @@ dns:
   maxStaleMs: 30000
   # [0 to 30000] If this is above 0, a replica keeps answering queries after maxStaleMs, even after a restart, and uses this value as the
   # TTL of its stale answers. The value is rounded up to whole seconds. The replica then refuses only queries for names that it does not
-  # know. If this is 0, it refuses all queries. Use 1000 for a new cell. See "Names in an outage" in docs/using/dns.md. Default: 0.
+  # know. If this is 0, it refuses all queries after maxStaleMs. Use 1000 for a new cell.
+  # See "Names in an outage" in docs/using/dns.md. Default: 0.
   staleTtlMs: 1000
 
 # Settings of the ports for ZooKeeper clients. To secure these ports, see docs/using/zookeeper-security.md.
@@ -237,8 +238,8 @@ paxos:
   # [0 to 20000] Minimum interval between commit announcements. Followers learn that a write is committed from the leader's next message,
   # and only then make it visible to reads and watches. If the leader has nothing else to send, it sends an extra heartbeat to announce
   # the commit. If its last announcement was within this interval, it waits and checks again after clock.tickMs. A value of heartbeatMs or
-  # more disables the extra heartbeats. Writes from ZooKeeper clients, and other transactions with a `turn` guard, are always announced
-  # immediately.
+  # more disables the extra heartbeats that announce commits. Writes from ZooKeeper clients, and other transactions with a `turn` guard,
+  # are always announced immediately.
   announceMs: 2
   # [1 to 60000] Maximum random delay before a replica starts an election. The delay makes it unlikely that two replicas start an election
   # at the same time.

@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a lock does not become free within the wait time, because another client holds it or its lock-delay has not elapsed. The
- * error code is {@code lock-held}.
+ * Thrown when a lock does not become free within the wait time, because another client or thread holds it or its lock-delay has not
+ * elapsed. The error code is {@code lock-held}.
  */
 public final class LockBusyException extends CellException {
     private static final long serialVersionUID = 1L;

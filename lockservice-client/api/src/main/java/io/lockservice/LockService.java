@@ -49,7 +49,7 @@ public interface LockService extends AutoCloseable {
     }
 
     /**
-     * Acquires a lock, and blocks until it is available. Use the returned hold in a try-with-resources statement.
+     * Acquires a lock, and blocks until this client holds it. Use the returned hold in a try-with-resources statement.
      *
      * <p>Processes acquire the lock in the order in which they requested it. The threads of one process first queue inside the client, and
      * join the cell's queue one at a time. Once this client has reached the cell, the call keeps waiting through outages.
@@ -72,7 +72,7 @@ public interface LockService extends AutoCloseable {
     Hold tryLock(String name, Duration wait, LockOption... options) throws InterruptedException;
 
     /**
-     * Acquires all of the given locks, and blocks until they are available. The client acquires the locks in the order of their names, so
+     * Acquires all of the given locks, and blocks until this client holds them. The client acquires the locks in the order of their names, so
      * two calls to this method cannot deadlock.
      *
      * <p>The returned hold is lost as soon as any of its locks is lost. You can use its token to fence the resources of all the locks. Once

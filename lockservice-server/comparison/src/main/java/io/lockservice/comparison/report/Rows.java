@@ -7,14 +7,14 @@ import java.util.List;
 /** The rows of the manual's tables. */
 final class Rows {
     static final List<Row> WARM = List.of(
-            new Row("locks acquired and released a second, 1 client", Subject.LOCKS_ALONE, Figure.PER_SECOND),
+            new Row("locks acquired and released per second, 1 client", Subject.LOCKS_ALONE, Figure.PER_SECOND),
             new Row("the same with 64 clients", Subject.LOCKS, Figure.PER_SECOND),
             new Row("the same with 64 clients and TLS", Subject.TLS_LOCKS, Figure.PER_SECOND),
-            new Row("hand-offs of one lock a second, 32 clients", Subject.HAND_OFFS, Figure.PER_SECOND),
-            new Row("writes a second, 1 client", Subject.WRITES_ALONE, Figure.PER_SECOND),
+            new Row("hand-offs of one lock per second, 32 clients", Subject.HAND_OFFS, Figure.PER_SECOND),
+            new Row("writes per second, 1 client", Subject.WRITES_ALONE, Figure.PER_SECOND),
             new Row("the same with 64 clients", Subject.WRITES, Figure.PER_SECOND),
             new Row("the same with 64 clients and TLS", Subject.TLS_WRITES, Figure.PER_SECOND),
-            new Row("linearizable reads a second, 64 clients", Subject.READS, Figure.PER_SECOND),
+            new Row("linearizable reads per second, 64 clients", Subject.READS, Figure.PER_SECOND),
             new Row("the same with TLS", Subject.TLS_READS, Figure.PER_SECOND),
             new Row(
                     "servers' CPU time for a lock and its release, 64 clients, ms",
@@ -23,28 +23,28 @@ final class Rows {
             new Row("servers' CPU time for a write, 64 clients, ms", Subject.WRITES, Figure.SERVER_CPU_MS));
 
     static final List<Row> SLOW_DISK = List.of(
-            new Row("a sync takes, ms", Subject.SLOW_WRITES_ALONE, Figure.SYNC_MS),
-            new Row("locks acquired and released a second, 1 client", Subject.SLOW_LOCKS_ALONE, Figure.PER_SECOND),
+            new Row("duration of a sync, ms", Subject.SLOW_WRITES_ALONE, Figure.SYNC_MS),
+            new Row("locks acquired and released per second, 1 client", Subject.SLOW_LOCKS_ALONE, Figure.PER_SECOND),
             new Row("the same with 8 clients", Subject.SLOW_LOCKS_OF_FEW, Figure.PER_SECOND),
             new Row("the same with 64 clients", Subject.SLOW_LOCKS, Figure.PER_SECOND),
-            new Row("hand-offs of one lock a second, 8 clients", Subject.SLOW_HAND_OFFS_OF_FEW, Figure.PER_SECOND),
+            new Row("hand-offs of one lock per second, 8 clients", Subject.SLOW_HAND_OFFS_OF_FEW, Figure.PER_SECOND),
             new Row("the same with 64 clients", Subject.SLOW_HAND_OFFS, Figure.PER_SECOND),
-            new Row("writes a second, 1 client", Subject.SLOW_WRITES_ALONE, Figure.PER_SECOND),
+            new Row("writes per second, 1 client", Subject.SLOW_WRITES_ALONE, Figure.PER_SECOND),
             new Row("the same with 8 clients", Subject.SLOW_WRITES_OF_FEW, Figure.PER_SECOND),
             new Row("the same with 64 clients", Subject.SLOW_WRITES, Figure.PER_SECOND),
-            new Row("a lone write, in syncs", Subject.SLOW_WRITES_ALONE, Figure.SYNCS),
-            new Row("a lone lock and its release, in syncs", Subject.SLOW_LOCKS_ALONE, Figure.SYNCS),
+            new Row("latency of a single write, in syncs", Subject.SLOW_WRITES_ALONE, Figure.SYNCS),
+            new Row("latency of a single lock and its release, in syncs", Subject.SLOW_LOCKS_ALONE, Figure.SYNCS),
             new Row("a hand-off among 8 clients, in syncs", Subject.SLOW_HAND_OFFS_OF_FEW, Figure.SYNCS));
 
     static final List<Row> HTTP = List.of(
-            new Row("locks acquired and released a second, 1 client", Subject.HTTP_LOCKS_ALONE, Figure.PER_SECOND),
+            new Row("locks acquired and released per second, 1 client", Subject.HTTP_LOCKS_ALONE, Figure.PER_SECOND),
             new Row("the same with a new connection for each request", Subject.CURL_LOCKS_ALONE, Figure.PER_SECOND),
-            new Row("locks acquired and released a second, 64 clients", Subject.HTTP_LOCKS, Figure.PER_SECOND),
+            new Row("locks acquired and released per second, 64 clients", Subject.HTTP_LOCKS, Figure.PER_SECOND),
             new Row("the same with a new connection for each request", Subject.CURL_LOCKS, Figure.PER_SECOND));
 
     static final List<Row> STORM = List.of(
-            new Row("until all are in, s", Subject.STORM, Figure.SECONDS),
-            new Row("until 99 % are in, ms", Subject.STORM, Figure.P99_MS),
+            new Row("time until all clients are connected, s", Subject.STORM, Figure.SECONDS),
+            new Row("time until 99 % are connected, ms", Subject.STORM, Figure.P99_MS),
             new Row("the longest wait of a client that was connected before, s", Subject.STORM, Figure.SLOWEST_SECONDS),
             new Row("servers' CPU time for a client, ms", Subject.STORM, Figure.SERVER_CPU_MS),
             new Row("attempts that failed and were repeated", Subject.STORM, Figure.FAILURES),
@@ -53,15 +53,21 @@ final class Rows {
 
     static final List<Row> EVENTS = List.of(
             new Row(
-                    "locks acquired and released a second right after the start, 64 clients",
+                    "locks acquired and released per second right after the start, 64 clients",
                     Subject.COLD_LOCKS,
                     Figure.PER_SECOND),
-            new Row("a write until the last of 500 watchers is told, ms", Subject.WATCHERS, Figure.P50_MS),
-            new Row("an elected program ends until the next leads, ms", Subject.ELECTIONS, Figure.P50_MS),
-            new Row("leader killed: none of 16 clients is served, s", Subject.LEADER_KILLED, Figure.SECONDS),
-            new Row("leader killed: the slowest client waits, s", Subject.LEADER_KILLED, Figure.SLOWEST_SECONDS),
-            new Row("leader frozen: nobody is served, s", Subject.LEADER_FROZEN, Figure.SECONDS),
-            new Row("a killed server is a full member again, s", Subject.RETURN, Figure.SECONDS),
+            new Row("time to notify 500 watchers of a write, ms", Subject.WATCHERS, Figure.P50_MS),
+            new Row(
+                    "time from a graceful shutdown of an elected client until the next leads, ms",
+                    Subject.ELECTIONS,
+                    Figure.P50_MS),
+            new Row("leader killed: time until one of 16 clients is served, s", Subject.LEADER_KILLED, Figure.SECONDS),
+            new Row(
+                    "leader killed: time until the slowest client is served, s",
+                    Subject.LEADER_KILLED,
+                    Figure.SLOWEST_SECONDS),
+            new Row("leader frozen: time until a client is served, s", Subject.LEADER_FROZEN, Figure.SECONDS),
+            new Row("time until a killed server is a full member again, s", Subject.RETURN, Figure.SECONDS),
             new Row(
                     "restart of all servers with 200,000 files, until one client reads, s",
                     Subject.RESTART,
@@ -79,29 +85,29 @@ final class Rows {
             new Row("CPU time of three empty servers without clients, cores", Subject.IDLE_EMPTY, Figure.SERVER_CORES));
 
     static final List<Row> PORT = List.of(
-            new Row("locks acquired and released a second, 1 client", Subject.LOCKS_ALONE, Figure.PER_SECOND),
+            new Row("locks acquired and released per second, 1 client", Subject.LOCKS_ALONE, Figure.PER_SECOND),
             new Row("the same with 64 clients", Subject.LOCKS, Figure.PER_SECOND),
-            new Row("hand-offs of one lock a second, 32 clients", Subject.HAND_OFFS, Figure.PER_SECOND),
-            new Row("writes a second, 1 client", Subject.WRITES_ALONE, Figure.PER_SECOND),
+            new Row("hand-offs of one lock per second, 32 clients", Subject.HAND_OFFS, Figure.PER_SECOND),
+            new Row("writes per second, 1 client", Subject.WRITES_ALONE, Figure.PER_SECOND),
             new Row("the same with 64 clients", Subject.WRITES, Figure.PER_SECOND),
             new Row("the same with 256 clients", Subject.WRITES_OF_MANY, Figure.PER_SECOND),
-            new Row("`sync` and `getData` a second, 64 clients", Subject.READS, Figure.PER_SECOND),
-            new Row("a write until the last of 500 watchers is told, ms", Subject.WATCHERS, Figure.P50_MS));
+            new Row("`sync` and `getData` per second, 64 clients", Subject.READS, Figure.PER_SECOND),
+            new Row("time to notify 500 watchers of a write, ms", Subject.WATCHERS, Figure.P50_MS));
 
     static final List<Row> REGISTRY = List.of(
-            new Row("lookups a second by HTTP", Subject.HTTP_LOOKUPS, Figure.PER_SECOND),
-            new Row("lookups a second by DNS", Subject.DNS_LOOKUPS, Figure.PER_SECOND),
-            new Row("a change until a watcher knows it, ms", Subject.SERVICE_CHANGES, Figure.P50_MS),
+            new Row("lookups per second by HTTP", Subject.HTTP_LOOKUPS, Figure.PER_SECOND),
+            new Row("lookups per second by DNS", Subject.DNS_LOOKUPS, Figure.PER_SECOND),
+            new Row("time to notify a watcher of a change, ms", Subject.SERVICE_CHANGES, Figure.P50_MS),
             new Row("servers' CPU time for 1,000 checked instances, cores", Subject.CHECKS, Figure.SERVER_CORES),
             new Row(
-                    "a lock and its release beside 5,000 checked instances, 500 of them silent, ms",
+                    "a lock and its release with 5,000 checked instances, 500 of them unresponsive, ms",
                     Subject.LOCKS_BESIDE_CHECKS,
                     Figure.P50_MS),
             new Row("the same without checks", Subject.LOCKS_WITHOUT_CHECKS, Figure.P50_MS));
 
     static final List<Row> SCALING = List.of(
             new Row(
-                    "linearizable reads a second, all clients at the leader",
+                    "linearizable reads per second, all clients at the leader",
                     Subject.LIMITED_READS_AT_LEADER,
                     Figure.PER_SECOND),
             new Row("spread over three servers", Subject.LIMITED_READS_SPREAD, Figure.PER_SECOND),
@@ -117,11 +123,17 @@ final class Rows {
                     "cores of the load generator, with observers",
                     Subject.LIMITED_READS_WITH_OBSERVERS,
                     Figure.CLIENT_CORES),
-            new Row("writes a second, all clients at the leader", Subject.LIMITED_WRITES_AT_LEADER, Figure.PER_SECOND),
+            new Row(
+                    "writes per second, all clients at the leader",
+                    Subject.LIMITED_WRITES_AT_LEADER,
+                    Figure.PER_SECOND),
             new Row("spread over three servers", Subject.LIMITED_WRITES_SPREAD, Figure.PER_SECOND),
-            new Row("without limits: reads a second, all at the leader", Subject.READS_AT_LEADER, Figure.PER_SECOND),
+            new Row("without limits: reads per second, all at the leader", Subject.READS_AT_LEADER, Figure.PER_SECOND),
             new Row("spread over three servers", Subject.READS_SPREAD, Figure.PER_SECOND),
-            new Row("without limits: writes a second, all at the leader", Subject.WRITES_AT_LEADER, Figure.PER_SECOND),
+            new Row(
+                    "without limits: writes per second, all at the leader",
+                    Subject.WRITES_AT_LEADER,
+                    Figure.PER_SECOND),
             new Row("spread over three servers", Subject.WRITES_SPREAD, Figure.PER_SECOND));
 
     private Rows() {}
