@@ -94,8 +94,8 @@ func (c *Client) close() error {
 	c.cell.stopServing()
 	for _, each := range c.sessionsThat(hasWork) {
 		working = append(working, each)
-		c.cell.options.Logf("lockservice: the client closes, but the work under %s has not ended; "+
-			"it stays locked until the lease expires. Finish the work sooner, or raise the client's Timeout",
+		c.cell.options.Logf("lockservice: the client is closing, but the code that holds %s has not finished; "+
+			"the lock stays held until the lease expires. Finish the work sooner, or raise the client's Timeout",
 			each.lockName)
 	}
 	// If the work has not stopped, its leases run out.

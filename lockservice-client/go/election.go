@@ -108,13 +108,13 @@ func (c *Client) serveTerm(
 	case c.ctx.Err() != nil:
 		logEnd("the client is closed")
 	case ctx.Err() != nil:
-		logEnd("the candidacy has ended")
+		logEnd("it has left the election")
 	case !stillLed && !lock.session.hasEnded.Load():
 		logEnd("the leader has stepped down")
 	case err != nil:
-		logEnd("its work has failed")
+		logEnd("its callback has failed")
 	default:
-		logEnd("its work has ended")
+		logEnd("its callback has returned")
 	}
 	return since(began), stillLed, err
 }

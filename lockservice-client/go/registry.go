@@ -161,7 +161,7 @@ func (r *Registration) failed(err error) {
 	}
 	if codeOf(err) != r.logged {
 		r.logged = codeOf(err)
-		c.cell.options.Logf("lockservice: %s is not registered as wanted yet: %v", r.entry.name, err)
+		c.cell.options.Logf("lockservice: %s could not be registered or updated yet: %v", r.entry.name, err)
 	}
 	if !c.cell.isTemporary(err) {
 		r.answer(err)

@@ -66,7 +66,7 @@ func (w *watch[T]) run(ctx context.Context, name string, changed func(T) error) 
 			return err
 		case err != nil:
 			if !wasPolling || failures > 0 {
-				c.cell.options.Logf("lockservice: the watch of %s begins again: %v", name, err)
+				c.cell.options.Logf("lockservice: the watch of %s is restarting: %v", name, err)
 			}
 			w.query = ""
 			if failures++; failures == 1 {

@@ -40,7 +40,7 @@ async function* changes(sessions, { name, path }, given, read, { copy = structur
             } catch (error) {
                 if (signal.aborted) return;
                 if (!query && !(seen ? cell.isTemporary(error) : sessions.starts.outlasts(start, error))) throw error;
-                const state = seen ? 'begins again' : 'has not started yet';
+                const state = seen ? 'is restarting' : 'has not started yet';
                 if (!query || failures > 0) cell.settings.log(`the watch of ${name} ${state}: ${error}`);
                 query = '';
                 await pause(++failures === 1 ? spreadMs() : backoffMs(failures), [signal]);

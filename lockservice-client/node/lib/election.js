@@ -91,9 +91,9 @@ class Candidacy {
     /** @param {PromiseSettledResult<unknown>} result @param {Session} session */
     #whyEnded({ status }, session) {
         if (this.#sessions.closing.aborted) return 'the client is closed';
-        if (this.#options.signal?.aborted) return 'the candidacy has ended';
+        if (this.#options.signal?.aborted) return 'it has left the election';
         if (session.signal.aborted && !session.ended.aborted) return STEPPED_DOWN;
-        return status === 'fulfilled' ? 'its work has ended' : 'its work has failed';
+        return status === 'fulfilled' ? 'its callback has returned' : 'its callback has failed';
     }
 
     /** Throws an error that is final. @param {unknown} error */

@@ -106,7 +106,7 @@ class Registration {
         if (!this.#entry.hasStarted) starts.outlasts(this, error);
         if (Object(error).code !== this.#logged) {
             this.#logged = Object(error).code;
-            cell.settings.log(`${this.#entry.name} is not registered as wanted yet: ${error}`);
+            cell.settings.log(`${this.#entry.name} could not be registered or updated yet: ${error}`);
         }
         this.#refusal = undefined;
         if (!cell.isTemporary(error)) this.#answer(error);

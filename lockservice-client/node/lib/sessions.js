@@ -123,7 +123,7 @@ class Sessions {
         this.cell.refuseCalls();
         for (const { acquired } of this.running.keys()) {
             this.cell.settings.log(
-                `the client closes, but the work under ${acquired.name} has not ended; it stays locked until the ` +
+                `the client is closing, but the code that holds ${acquired.name} has not finished; the lock stays held until the ` +
                     "lease expires. Finish the work sooner, or raise the client's timeoutMs",
             );
         }

@@ -61,7 +61,7 @@ def changes(
                     raise
                 if since is None or failures:
                     log.warning(
-                        "the watch of %s %s: %s", name, "begins again" if seen else "has not started yet", error
+                        "the watch of %s %s: %s", name, "is restarting" if seen else "has not started yet", error
                     )
                 since, failures = None, failures + 1
                 pause(spread() if failures == 1 else backoff(failures), sessions.is_closing)

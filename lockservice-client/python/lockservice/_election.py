@@ -92,7 +92,7 @@ class _Term:
             log.log(logging.WARNING if loss else logging.INFO, "no longer leads %s: %s", self.held.name, loss or why)
 
     def end(self) -> None:
-        self.log_end("the candidacy has ended")
+        self.log_end("it has left the election")
         self.held.release()
 
 
@@ -166,7 +166,7 @@ class Candidacy:
         elif term.has_stepped_down():
             term.log_end("the leader has stepped down")
         else:
-            term.log_end("its work has ended" if failure is None else "its work has failed")
+            term.log_end("its callback has returned" if failure is None else "its callback has failed")
         if term.started.elapsed() >= _STEADY_SECONDS:
             self._next_pause = _FIRST_PAUSE_SECONDS
         if not still_leads:

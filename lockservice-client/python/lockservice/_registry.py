@@ -112,7 +112,7 @@ class Registration:
             self._sessions.starts.outlasts(self, error)
         if error.code != self._logged:
             self._logged = error.code
-            log.warning("%s is not registered as wanted yet: %s", self._entry, error)
+            log.warning("%s could not be registered or updated yet: %s", self._entry, error)
         self._refusal = None
         if not self._sessions.cell.is_temporary(error):
             self._answer(error)

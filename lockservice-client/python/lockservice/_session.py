@@ -164,8 +164,8 @@ class Sessions:
         unfinished = sorted(each._lock_name for each in self._own() if each._worker)
         if unfinished and self._warned.acquire(blocking=False):
             log.warning(
-                "the client closes, but the work under %s has not ended; it stays locked until the lease expires. "
-                "Finish the work sooner, or raise the client's timeout",
+                "the client is closing, but the code that holds %s has not finished; the lock stays held until the "
+                "lease expires. Finish the work sooner, or raise the client's timeout",
                 ", ".join(unfinished),
             )
         # If the work has not stopped, its leases run out.

@@ -402,7 +402,7 @@ public final class Session {
     private Future<Void> warnOfUnfinishedWork() {
         LOG.log(
                 System.Logger.Level.WARNING,
-                "work under a lock of session " + clientName
+                "the code that holds a lock of session " + clientName
                         + " has not finished, so the lock is not released; it is free when the lease has expired");
         return Future.succeededFuture();
     }

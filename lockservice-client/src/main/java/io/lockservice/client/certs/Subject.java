@@ -88,7 +88,7 @@ public record Subject(String name, List<String> hosts) {
         }
         if (host.indexOf('_') >= 0) {
             throw new IllegalArgumentException("'" + host
-                    + "' has an underscore, and Java programs refuse certificates for such names; use another name or the"
+                    + "' has an underscore, and Java applications reject certificates for such names; use another name or the"
                     + " IP address");
         }
         String name = host.toLowerCase(Locale.ROOT);

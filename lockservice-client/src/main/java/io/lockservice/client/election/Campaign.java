@@ -155,7 +155,7 @@ public final class Campaign {
         work.lead(term).onComplete((again, failure) -> {
             isLeading = false;
             counts.leading().decrementAndGet();
-            term.ends(failure == null ? "its work has ended" : "its work has failed");
+            term.ends(failure == null ? "its callback has returned" : "its callback has failed");
             if (loop.nanoTime() - startNanos >= LONG_TERM_NANOS) {
                 failedTerms = 0;
             }

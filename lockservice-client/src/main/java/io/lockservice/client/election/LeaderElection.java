@@ -186,7 +186,7 @@ public final class LeaderElection implements AutoCloseable {
         }
         isClosed = true;
         LeadershipRunner last = runner;
-        Future<Void> stopped = stopLeading("the candidacy has ended");
+        Future<Void> stopped = stopLeading("it has left the election");
         boolean ownsSession = sessions.ownsSession();
         Future<Void> sessionClosed = sessions.closeAfter(last == null ? Future.succeededFuture() : last.vacant());
         Future<Void> ended = campaign.end();

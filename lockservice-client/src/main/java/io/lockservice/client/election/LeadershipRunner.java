@@ -91,7 +91,7 @@ final class LeadershipRunner {
 
     void fail(Throwable thrown) {
         failure = thrown;
-        stop("its work has failed");
+        stop("its callback has failed");
     }
 
     /** What the leader's work has thrown, if anything. */

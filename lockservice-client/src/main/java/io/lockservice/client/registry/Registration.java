@@ -571,7 +571,7 @@ public final class Registration {
             return;
         }
         consecutiveFailures++;
-        client.retries().report(LOG, entry + " is not registered as wanted yet", failure, consecutiveFailures);
+        client.retries().report(LOG, entry + " could not be registered or updated yet", failure, consecutiveFailures);
         if (failure instanceof LockServiceException refusal
                 && Finality.of(refusal) != Finality.UNANSWERED
                 && !(refusal instanceof SessionExpiredException)) {

@@ -88,7 +88,7 @@ final class Candidacy implements Resource, Campaign.Work {
 
     private Future<Boolean> handOver(Campaign.Term term, ClientHold hold, @Nullable Throwable thrown) {
         boolean wasTold = hold.wasStoppedOrLost();
-        term.ends(thrown == null ? "its work has ended" : "its work has failed");
+        term.ends(thrown == null ? "its callback has returned" : "its callback has failed");
         UserCode.run("the log", () -> warn(hold, wasTold, thrown));
         thrownByWork = thrown;
         return term.lock().session().withinLease(hold.end()).transform(released -> {

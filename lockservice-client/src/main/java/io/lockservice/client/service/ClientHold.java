@@ -103,7 +103,7 @@ final class ClientHold implements Hold, Resource {
     Future<Void> stop(@Nullable Thread closer) {
         long timeoutMs = calls.client.retries().operationTimeoutMs();
         safeNanos();
-        machine.stop(isShuttingDown() ? "the application is shutting down" : "the candidacy has ended");
+        machine.stop(isShuttingDown() ? "the application is shutting down" : "it has left the election");
         if (stopped == null) {
             Closing closing = calls.client.closing();
             Thread thread = taker;

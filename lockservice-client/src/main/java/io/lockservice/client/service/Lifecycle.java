@@ -139,8 +139,8 @@ final class Lifecycle {
         }
         LOG.log(
                 System.Logger.Level.WARNING,
-                "the client closes, but the work under " + String.join(", ", inUse)
-                        + " has not ended. Close each hold in time, or raise the client's timeout or a leader's stopTimeout");
+                "the client is closing, but the code that holds " + String.join(", ", inUse)
+                        + " has not finished. Close each hold in time, or raise the client's timeout or a leader's stopTimeout");
         List<Future<Void>> releases = List.copyOf(holds).stream()
                 .filter(hold -> !hold.isInUse())
                 .map(ClientHold::release)

@@ -240,7 +240,7 @@ final class TimedHold {
             endNanos = lasts() ? endNanos : leaseFromNanos + TimeUnit.MILLISECONDS.toNanos(leaseMs);
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "the client closes before the task that holds " + name
+                    "the client is closing before the task that holds " + name
                             + " has finished, so the lock stays held for " + Math.max(0, msUntil(endNanos))
                             + " ms; close the client after the tasks");
             return Future.succeededFuture();

@@ -366,7 +366,7 @@ final class Feed {
     private Future<Void> lose(boolean isOtherCell, @Nullable LockServiceException refusal) {
         LOG.log(
                 System.Logger.Level.INFO,
-                "the watch of " + name + " begins again, because "
+                "the watch of " + name + " is restarting, because "
                         + (isOtherCell
                                 ? "the cell was created again or restored"
                                 : "the cell has dropped its next events"));

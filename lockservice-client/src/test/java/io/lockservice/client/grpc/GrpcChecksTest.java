@@ -87,7 +87,7 @@ final class GrpcChecksTest {
                     "grpc",
                     "",
                     "wrong",
-                    "the check got gRPC status 16: the server refuses the check's credentials");
+                    "the check got gRPC status 16: the server rejects the check's credentials");
             register("bare", bare, "grpc", "", "t", "the check got gRPC status 12: the server has no health service");
             register("no-tls", plain, "grpcs", "", "t", "the TLS handshake of the check failed");
             register("only-tls", tls, "grpc", "", "t", "the connection of the check failed, or the reply was not gRPC");

@@ -150,10 +150,10 @@ class ElectionsTest extends ServiceFixture {
             assertLinesMatch(
                     List.of(
                             "leads " + name + " with token " + terms.take().token(),
-                            "no longer leads " + name + ": its work has failed",
+                            "no longer leads " + name + ": its callback has failed",
                             "the leader's work for .* failed; this candidate queues again in .*",
                             "leads " + name + " with token " + terms.take().token(),
-                            "no longer leads " + name + ": its work has ended",
+                            "no longer leads " + name + ": its callback has returned",
                             "the work for " + name + " has returned, so this client is no longer a candidate.*"),
                     log.messages());
         }

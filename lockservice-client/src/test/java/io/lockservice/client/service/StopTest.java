@@ -311,7 +311,7 @@ class StopTest {
         assertFalse(closed.isDone());
         assertTrue(program.client.sessions().get(0).isSafe());
         program.finish(closed, 100);
-        assertLogged("the work under " + NAME + " has not ended");
+        assertLogged("the code that holds " + NAME + " has not finished");
         assertTrue(program.isLocked(NAME));
     }
 

@@ -22,7 +22,7 @@ public final class Refusals {
     private static final int WORDED = 1_000;
 
     private static final Problem EARLIER =
-            new Problem(ProblemCode.OVERLOADED, "this call was refused earlier; nothing was done, try again");
+            new Problem(ProblemCode.OVERLOADED, "this request was rejected earlier; nothing was done, try again");
 
     private final ArrayDeque<CallKey> worded = new ArrayDeque<>();
 

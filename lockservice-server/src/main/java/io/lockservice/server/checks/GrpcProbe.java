@@ -124,7 +124,7 @@ final class GrpcProbe extends Http2FrameAdapter {
     private static ProbeResult ofError(int code) {
         String meaning = switch (code) {
             case 5 -> ": the server does not know this service";
-            case 7, 16 -> ": the server refuses the check's credentials";
+            case 7, 16 -> ": the server rejects the check's credentials";
             case 12 -> ": the server has no health service";
             default -> "";
         };

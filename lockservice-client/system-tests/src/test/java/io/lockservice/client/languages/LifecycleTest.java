@@ -596,7 +596,7 @@ class LifecycleTest {
 
             assertEquals("ok", actor.driver.ask("close"));
             assertEquals("error closed", actor.driver.awaitResult("nest", 0));
-            assertEquals(List.of(), actor.driver.program.all("(has not ended)"));
+            assertEquals(List.of(), actor.driver.program.all("(has not finished)"));
             assertEquals(List.of(), cell.queue(actor.name("block")));
             assertEquals(List.of(rival), cell.queue(taken));
         });
@@ -625,8 +625,8 @@ class LifecycleTest {
             orderly.awaitTold();
             assertHandsOver(orderly, "- return");
             actor.driver.awaitResult("close", 0);
-            each(hanging, part -> actor.driver.await(".*(" + part.name() + ").* has not ended", 0));
-            assertEquals(List.of(), actor.driver.program.all("(" + orderly.name() + ").* has not ended"));
+            each(hanging, part -> actor.driver.await(".*(" + part.name() + ").* has not finished", 0));
+            assertEquals(List.of(), actor.driver.program.all("(" + orderly.name() + ").* has not finished"));
             cell.outlast(A_WHILE);
             assertEquals(sessions, sessionsOf(hanging));
             long sent = actor.line.sentBytes();

@@ -55,7 +55,7 @@ final class Copy {
                 progress.end();
                 if (++stalls > MAX_STALLS) {
                     throw Failure.of(
-                            "The copy gets no further: " + interruption.getMessage()
+                            "The copy cannot continue: " + interruption.getMessage()
                                     + ". The server's log may say why. ZooKeeper ends a connection if a request is above its jute.maxbuffer.");
                 }
                 out.println("The copy reads the trees again, because " + interruption.getMessage() + ".");
@@ -97,7 +97,7 @@ final class Copy {
                         : "The source has " + znodes() + "."
                                 + (skipped > 0
                                         ? " " + Progress.number(skipped)
-                                                + " changed meanwhile, and are left to the next run."
+                                                + " changed during the copy, and are left to the next run."
                                         : "")
                                 + " Stop the programs, and run the copy with --final."));
     }

@@ -134,7 +134,7 @@ final class Ensemble implements AutoCloseable {
         if (code != Code.OK || isRefused) {
             Failure failure = isRefusal(code)
                     ? refusal()
-                    : Failure.of("Cannot connect to " + this + ": " + ClientLog.reasons("it does not answer")
+                    : Failure.of("Cannot connect to " + this + ": " + ClientLog.reasons("it does not respond")
                             + ". Check the address, whether the port has TLS (" + option("config")
                             + "), and the login. The server's log may say more.");
             close();
@@ -174,7 +174,7 @@ final class Ensemble implements AutoCloseable {
     }
 
     private Failure refusal() {
-        return Failure.of("The login at " + this + " has failed: " + ClientLog.reasons("the server has refused it")
+        return Failure.of("The login at " + this + " has failed: " + ClientLog.reasons("the server has rejected it")
                 + ". Check the users and passwords in " + option("jaas") + " and " + option("digest")
                 + ". A server that demands SASL needs " + option("jaas") + ".");
     }
@@ -390,7 +390,7 @@ final class Ensemble implements AutoCloseable {
             result.completeExceptionally(new Interruption("the connection to " + this + " was lost"));
         } else {
             result.completeExceptionally(Failure.of("For " + PATIENCE_SECONDS + " s there was no connection to " + this
-                    + ": " + ClientLog.reasons("it does not answer") + ". Repeat the copy when it is back."));
+                    + ": " + ClientLog.reasons("it does not respond") + ". Repeat the copy when it is back."));
         }
     }
 

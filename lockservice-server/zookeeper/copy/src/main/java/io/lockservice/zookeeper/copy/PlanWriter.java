@@ -227,7 +227,7 @@ final class PlanWriter {
             default -> "The target's log may say why. Remove the cause";
         };
         if (advice != null) {
-            throw Failure.of("The target has refused to write " + path + ": " + reply.code() + ". " + advice
+            throw Failure.of("The target has rejected the write of " + path + ": " + reply.code() + ". " + advice
                     + ", and repeat the copy. It resumes where it stopped.");
         }
         progress.add(operations);

@@ -28,7 +28,7 @@ final class TreeChecks {
         checkReading(target, to, findings);
         if (isFinal) {
             findings.obstacle(
-                    "Programs still use the source: it has ephemeral znodes. Stop the programs, and wait until their sessions have ended.",
+                    "Applications still use the source: it has ephemeral znodes. Stop the applications, and wait until their sessions have closed or expired.",
                     source.address(),
                     from.ephemeral());
         } else {
@@ -38,7 +38,7 @@ final class TreeChecks {
                     from.ephemeral());
         }
         findings.obstacle(
-                "Programs use the target: it has ephemeral znodes. Check that SOURCE and TARGET are not swapped. Else stop those programs, and wait until their sessions have ended.",
+                "Applications use the target: it has ephemeral znodes. Check that SOURCE and TARGET are not swapped. Otherwise, stop those applications, and wait until their sessions have closed or expired.",
                 target.address(),
                 to.ephemeral());
         if (target.address().isRoot() && from.znodes().containsKey(Address.RESERVED)) {

@@ -156,7 +156,7 @@ class CopyTest {
 
         copy(server, inCell, top).is(0, "Ephemeral znodes are not copied", "  " + top + "/lock", "Created 8 znodes");
         assertEquals(describe(old, top), describe(cellClient, top));
-        copy("--final", server, inCell, top).is(3, "Programs still use the source");
+        copy("--final", server, inCell, top).is(3, "Applications still use the source");
 
         long untouched = cellClient.exists(top + "/same é", false).getMzxid();
         for (String path : List.of("/lock", "/gone/child", "/gone", "/again/child", "/again")) {
@@ -325,7 +325,7 @@ class CopyTest {
         copy(current + "/guard-other", inCell + "/guard").is(3, "a copy of another source");
         assertEquals(copied, describe(cellClient, "/guard"));
         cellClient.create("/guard/lock", null, OPEN, CreateMode.EPHEMERAL);
-        copy("--overwrite", current, inCell, "/guard").is(3, "Programs use the target", "  /guard/lock");
+        copy("--overwrite", current, inCell, "/guard").is(3, "Applications use the target", "  /guard/lock");
         cellClient.delete("/guard/lock", -1);
         copy(current, inCell, "/guard").is(3, "Somebody has written");
         assertEquals(original, describe(zk, "/guard"));
@@ -392,7 +392,7 @@ class CopyTest {
             }
             return true;
         })) {
-            copy(current, target.address(), "/live").is(0, "3 changed meanwhile");
+            copy(current, target.address(), "/live").is(0, "3 changed during the copy");
             assertEquals(Set.of("", "/hot"), describe(cellClient, "/live").keySet());
             copy("--final", current, target.address(), "/live")
                     .is(1, "does not stand still", "  /live/hot", "NOT equal");
