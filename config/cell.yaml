@@ -130,9 +130,9 @@ vertx:
 # Settings of the HTTP API.
 http:
   # [1 to 1000000] Maximum number of open connections. An additional reserve of connections serves only health checks, operators, DELETE
-  # requests and keep-alives. Unless it belongs to an operator, a connection from the reserve serves a single request, and a keep-alive on
-  # it returns immediately. With HTTPS, up to the same number of additional connections may be in their TLS handshake. A small heap or a
-  # low open file limit reduces the effective maximum. See docs/reference/limits.md.
+  # requests and keep-alives. A connection from the reserve serves only one request, and a keep-alive on such a connection returns
+  # immediately. These two restrictions do not apply to operators. With HTTPS, up to the same number of additional connections may be in
+  # their TLS handshake. A small heap or a low open file limit reduces the effective maximum. See docs/reference/limits.md.
   maxConnections: 10000
   # [1024 to 8388608] Maximum size of a request body.
   maxBodyBytes: 1048576
@@ -221,8 +221,8 @@ files:
   # [1 to 8388608, at most http.maxBodyBytes] Maximum size of a file's content. A znode can always hold 1 MiB.
   maxContentBytes: 262144
   # [100 to 86400000] A file with the lifetime `until-empty` is deleted between one and two of these periods after its last child was
-  # deleted. ZooKeeper's container nodes are such files. With strict ACLs, the file is not deleted if its ACLs in the cell differ from the
-  # inherited ACLs.
+  # deleted. ZooKeeper's container nodes are such files. With strict ACLs, the file is not deleted if its lockservice ACLs (not its znode
+  # ACL) differ from the ACLs that it would inherit.
   emptyKeepMs: 30000
 
 # Settings of leader election and log replication. If your replicas are far apart, see docs/running/sites.md.
@@ -237,9 +237,9 @@ paxos:
   heartbeatMs: 150
   # [0 to 20000] Minimum interval between commit announcements. Followers learn that a write is committed from the leader's next message,
   # and only then make it visible to reads and watches. If the leader has nothing else to send, it sends an extra heartbeat to announce
-  # the commit. If its last announcement was within this interval, it waits and checks again after clock.tickMs. A value of heartbeatMs or
-  # more disables the extra heartbeats that announce commits. Writes from ZooKeeper clients, and other transactions with a `turn` guard,
-  # are always announced immediately.
+  # the commit. If the last announcement was less than this interval ago, the leader waits and checks again after clock.tickMs. A value of
+  # heartbeatMs or more disables the extra heartbeats that announce commits. Writes from ZooKeeper clients, and other transactions with a
+  # `turn` guard, are always announced immediately.
   announceMs: 2
   # [1 to 60000] Maximum random delay before a replica starts an election. The delay makes it unlikely that two replicas start an election
   # at the same time.
@@ -290,11 +290,11 @@ journal:
   segmentBytes: 67108864
 
 # A checkpoint is a snapshot file that contains the entire state of the cell. A replica writes a checkpoint in the background after it has
-# logged logBytes of commands, or logPercent of the size of the last checkpoint if that is larger. It writes a checkpoint sooner after the
-# number of log slots given in `slots`, or after 50,000 commands if the state is small. It keeps two of these regular checkpoints, and the
-# journal since the older one. It also writes intermediate checkpoints between the regular ones, for example when it is idle or shutting
-# down. After a restart, it replays only the commands that follow the newest checkpoint. Small values make restarts faster and save disk
-# space. Large values reduce the amount of data that the replica writes.
+# logged logBytes of commands, or logPercent of the size of the last checkpoint if that is larger. The replica writes the checkpoint earlier
+# if the log has grown by the number of slots in `slots` or, for a small state, by 50,000 commands. It keeps two of these regular
+# checkpoints, and the journal since the older one. It also writes intermediate checkpoints between the regular ones, for example when it is
+# idle or shutting down. After a restart, it replays only the commands that follow the newest checkpoint. Small values make restarts faster
+# and save disk space. Large values reduce the amount of data that the replica writes.
 checkpoint:
   # [1048576 to 1099511627776] Total size of the commands after which a replica writes a checkpoint, unless logPercent results in a larger
   # size.
@@ -359,7 +359,7 @@ backup:
 calls:
   # [1 to 1000000] Maximum number of client requests that a replica handles concurrently, including requests that are waiting for a lock.
   # Additional requests are rejected with the error `overloaded`. Session keep-alives are counted separately, with the same limit.
-  # Additional keep-alives return immediately instead of waiting for events. A session can have four waiting keep-alives. When a fifth
+  # Keep-alives above that limit return immediately instead of waiting for events. A session can have four waiting keep-alives. When a fifth
   # arrives, the leader responds to the oldest.
   maxOpen: 10000
   # [128 to 20000] Maximum number of operations in a ZooKeeper multi request. A replica does nothing else while it applies a multi, and
@@ -376,10 +376,10 @@ calls:
   # value 2000 therefore means 4,000 keep-alives per second. For each session, the leader counts four keep-alives per lease period, as the
   # Java client sends them, and at least one every 20 s.
   #
-  # Above this rate, new sessions may add up to a quarter of this load per second, as long as the leader is running behind less than a
-  # quarter of the time. An additional reserve of one eighth admits operators, and authenticated principals that have less than an eighth
-  # of all sessions. A replica also rejects a new session on a channel if the request has waited for half a second in the queue that it
-  # shares with keep-alives.
+  # Above this rate, the leader accepts new sessions only while it is running behind less than a quarter of the time. The sessions that it
+  # accepts in one second may then add at most a quarter of the configured rate. An additional reserve of one eighth admits operators, and
+  # authenticated principals that have less than an eighth of all sessions. A replica also rejects a new session on a channel if the request
+  # has waited for half a second in the queue that it shares with keep-alives.
   sureKeepAlives: 2000
 
 # Settings of the peer connections between replicas.
@@ -400,9 +400,9 @@ bus:
 # docs/reference/limits.md.
 #
 # Writes in flight count towards the quotas, but a quota can still be exceeded in two race conditions. Requests that reach a free lock at
-# the same time can exceed `lockWaiters`. Also, a transaction and a concurrent write can both reuse the bytes that were freed in the same
-# file. Earlier versions of files are discarded in rounds. The pause between rounds is one second, plus one second for every 10,000
-# versions.
+# the same time can exceed `lockWaiters`. Also, if space is freed in a file, a transaction and a concurrent write can both count on that
+# space, and together exceed the quota. Earlier versions of files are discarded in rounds. The pause between rounds is one second, plus one
+# second for every 10,000 versions.
 quotas:
   # [1 to 2147483647] Maximum number of files and directories in the cell.
   nodes: 10000000
@@ -441,8 +441,9 @@ quotas:
 # third series receives the overflow if principals other than operators make a very large number of changes. The limits below apply to
 # each of the three series.
 #
-# Principals other than operators may fill only the first half of each file of changes, and each such principal may fill a sixteenth. At
-# most ten rejected requests per second are logged, and `refusalsLeftOut` in the next entry counts those that were skipped.
+# Changes by principals other than operators go to the first series only until its current file is half full, and one such principal may use
+# at most a sixteenth of a file. At most ten rejected requests per second are logged, and `refusalsLeftOut` in the next entry counts those
+# that were skipped.
 #
 # In an entry, `proof` is the type of credentials, and `node` is the node to which access was denied, if known. The path of a rejected
 # request is truncated after 256 characters. ACL changes use the fields `read`, `write`, `change` and `recursive`, and history rules use

@@ -95,7 +95,8 @@ public final class ClientMetrics implements MeterBinder {
                     .register(registry);
             FunctionCounter.builder(PREFIX + "candidates.refusals", counts.refusals(), AtomicLong::get)
                     .tags(tags)
-                    .description("Refusals after which a candidate asks again, such as for a missing permission")
+                    .description(
+                            "Rejected lock requests that a candidate retries, for example because of a missing permission")
                     .register(registry);
         }
 
@@ -109,7 +110,8 @@ public final class ClientMetrics implements MeterBinder {
             nameRegistryGauge("registry.age", of, from -> from.oldestMs() / 1e3)
                     .baseUnit("seconds")
                     .description(
-                            "Seconds since the cell confirmed the oldest cached service. Above 30, the cell is unreachable")
+                            "Seconds since the cell last confirmed the stalest service in the cache. Above 30, the cell is"
+                                    + " unreachable")
                     .register(registry);
             nameRegistryGauge("registry.registrations", of, ClientRegistries::registered)
                     .tags(tags.and("state", "registered"))
@@ -174,7 +176,8 @@ public final class ClientMetrics implements MeterBinder {
         public void keepAlive(Outcome outcome, long nanos) {
             recordDuration(
                     "keepalive",
-                    "Duration of keep-alives. Without events, the cell holds each for about a quarter of the lease, at most 20 s",
+                    "Duration of keep-alives. If there are no events, the cell delays each response for about a quarter"
+                            + " of the lease, at most 20 s",
                     Tags.of("outcome", toTagValue(outcome)),
                     nanos);
         }

@@ -36,8 +36,8 @@ final class DnsMeters implements DnsMetrics {
                         .counter(
                                 "lockservice.dns.replies",
                                 QUERIES,
-                                "DNS responses. `servfail` means that the data is older than dns.maxStaleMs, and `refused` that the name is in"
-                                        + " another zone");
+                                "DNS responses. `servfail` counts queries that were refused because the data is older than"
+                                        + " dns.maxStaleMs, and `refused` counts queries for a name in another zone");
             }
             replies.put(transport, byCode);
         }

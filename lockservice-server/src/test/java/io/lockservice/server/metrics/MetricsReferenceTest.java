@@ -56,7 +56,9 @@ final class MetricsReferenceTest {
         List<String> facts = new ArrayList<>(findAll("# TYPE " + name + " (.*)", scraped));
         if (name.endsWith("_seconds_max")) {
             return ReferencePage.item(
-                    name, facts, "The longest of these times in the last two or three minutes, with the same labels");
+                    name,
+                    facts,
+                    "The maximum of the preceding metric in the last two or three minutes, with the same labels");
         }
         String labels = String.join(",", findAll("(?m)^" + name + "(?:_count)?\\{(.*)}", scraped));
         for (String label : new TreeSet<>(findAll("\\b(?!cell=|replica=)(\\w+)=", labels))) {

@@ -21,9 +21,10 @@ import org.springframework.core.env.Environment;
  * @param urls addresses of the cell's replicas, such as http://host:7301. Some of them are enough. Default: the variable
  *     LOCKSERVICE_CELL, or else the ports 7301 to 7303 of this machine
  * @param cellId id of the only cell to use. In YAML, put it in quotes. Default: the first cell that serves the client
- * @param failFast whether the application fails to start if the cell does not answer
- * @param startInBackground whether the registrations and watches of the LockService bean go on in the background if the cell does not
- *     answer at their start
+ * @param failFast whether the application fails to start if the cell does not respond
+ * @param startInBackground whether the registrations and watches of the LockService bean keep retrying in the background if the cell does
+ *     not
+ *     respond when they start
  * @param instanceId name of this instance of the application. It must be unique, and stay the same after a
  *     restart. Default: the host's name, with the port if server.port is set
  * @param authority file with the certificate of the CA that signed the replicas' certificates. Default: the CAs that
@@ -35,7 +36,7 @@ import org.springframework.core.env.Environment;
  * @param bearerTokenFile file with the token, which is read again when it changes
  * @param directory directory of the locks of ShedLock, Spring Integration and the leaders.
  *     Default: /ls/local/ and the application's name
- * @param baseDirectory directory in which the LockService bean finds the names that do not begin with a slash. Default: none
+ * @param baseDirectory directory against which the LockService bean resolves relative names. Default: none
  * @param client how the client calls the cell
  * @param config the settings that are imported from the cell
  * @param session options of the sessions that own the application's locks and registrations
@@ -74,13 +75,13 @@ record LockServiceProperties(
      * How the client calls the cell.
      *
      * @param operationTimeout the deadline of a call over all attempts. Time to wait for a lock is added to it
-     * @param attemptTimeout how long the client waits at most for one replica before it also asks another
+     * @param attemptTimeout maximum time that the client waits for one replica before it also sends the request to another replica
      * @param maxBackoff the longest pause between two attempts
      * @param connectTimeout how long opening a connection may take
      * @param maxConnections maximum number of HTTP connections to one replica, without a channel
      * @param maxWaitingCalls maximum number of calls that wait at one replica at the same time, for example for locks. A channel carries at most 896
      * @param driftPercent by how many percent the clock rates of client and cell may differ, 0 to 50
-     * @param followLeader whether the client learns the members and calls the leader directly
+     * @param followLeader whether the client discovers the replicas and connects directly to the leader
      * @param channel whether calls share one WebSocket connection to each replica
      */
     record Client(
@@ -106,8 +107,8 @@ record LockServiceProperties(
     /**
      * Options of the sessions.
      *
-     * @param lease how long the locks and registrations of a dead application last
-     * @param grace how long the client keeps trying to renew a session after its lease ran out
+     * @param lease the session's TTL: how long locks and registrations remain after the application dies
+     * @param grace how long the client keeps trying to renew a session after its lease has expired
      * @param metadata keys and values that operators see with the session
      */
     record Session(
@@ -132,8 +133,9 @@ record LockServiceProperties(
     /**
      * The leader elections.
      *
-     * @param role a role to elect a leader for, besides those in lockservice.leader.roles. Its beans can be injected without a qualifier
-     * @param roles the roles for each of which the application's instances elect a leader. Default: no election
+     * @param role a leader role in addition to those in lockservice.leader.roles. The beans for this role can be injected without a
+     *     qualifier
+     * @param roles the leader roles. The application's instances elect one leader for each role. Default: no election
      */
     record Leader(@Nullable String role, @DefaultValue List<String> roles) {
         /** For conditions, which come before the beans. */

@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
                     + " and is stopped before another candidate can become the leader. lockctl then campaigns again. If the"
                     + " cell is unreachable, even at startup, lockctl waits.",
             "If COMMAND exits with status 0, lockctl remains the leader and restarts COMMAND. If COMMAND fails or"
-                    + " cannot be started, lockctl resigns, pauses, and joins the end of the queue. Both pauses grow to"
+                    + " cannot be started, lockctl resigns, pauses, and joins the end of the queue. The pauses before a"
+                    + " restart and before rejoining grow to"
                     + " half a minute if COMMAND keeps exiting within 10 s. Whenever the leadership ends, lockctl first"
                     + " stops the background processes that COMMAND has left.",
             "For signals, see docs/reference/lockctl.md."

@@ -28,8 +28,8 @@ import picocli.CommandLine.Parameters;
                     + " holders.",
             "  lockctl release \"$hold\"",
             "Operators can use --force, and so can the principals in the lock's change ACL. From then on, the"
-                    + " cell rejects the sequencers of the former holders. Their work without a sequencer continues until"
-                    + " they detect the loss."
+                    + " cell rejects the sequencers of the former holders. Work that is not fenced by a sequencer continues"
+                    + " until the former holders detect the loss."
         })
 public final class ReleaseCommand extends CellCommand {
     private static final int MAX_TOKENS = 100;

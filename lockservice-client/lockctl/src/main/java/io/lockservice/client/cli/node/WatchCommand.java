@@ -43,8 +43,8 @@ import picocli.CommandLine.Parameters;
             "If the replica fails, the watch continues at another replica, and no event is lost or repeated. The"
                     + " command exits after a restore, or if its next events were dropped or are too large. If the cell was"
                     + " recreated, or if --since is from another cell, lockctl reports that and continues with the cell's"
-                    + " first event. In a cell without an id, it does the same if all replicas were replaced while they were"
-                    + " unreachable, and may then repeat events."
+                    + " first event. In a cell without an id, lockctl also restarts from the first event if all replicas"
+                    + " were replaced while it could not reach them, and may then repeat events."
         })
 public final class WatchCommand extends CellCommand {
 

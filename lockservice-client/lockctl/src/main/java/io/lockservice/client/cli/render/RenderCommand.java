@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
             "The template uses Mustache syntax, for example:",
             "  {{#service web}}server {{ipAndPort}};{{/service web}}",
             "lockctl reads the template once, at startup. It resolves eight host names at a time, new names"
-                    + " first, and waits for all of them at startup. It leaves an unresponsive replica within 7 s. A change"
-                    + " of its permissions on files can take a minute or more to take effect.",
+                    + " first, and waits for all of them at startup. lockctl fails over from an unresponsive replica within"
+                    + " 7 s. A change to its permissions on files in the cell can take a minute or more to take effect.",
             "The section `services` needs the permission to list services, and reads all services after each"
                     + " change and every 20 s, so `service` is cheaper. `services` lists only services whose names are"
                     + " lowercase host names of up to 63 characters, because a proxy would treat A-web and a-web as the same"
@@ -40,8 +40,8 @@ import picocli.CommandLine.Parameters;
             "An instance, a tag or a file of a directory is omitted if an inserted value is not a single word,"
                     + " even if the template uses three braces. An instance without a valid address is omitted too.",
             "FILE may be a symbolic link. A new FILE follows the umask and the default ACL. If lockctl is not"
-                    + " permitted to set the group, it rejects a FILE whose group decides who can read it, or whose group"
-                    + " has fewer permissions than others.",
+                    + " permitted to set the group, it rejects a FILE if changing the group would change who can read the"
+                    + " file, or if the group has fewer permissions than others.",
             "A failed COMMAND is retried with pauses of up to 30 s. The next run of lockctl retries it too,"
                     + " because .FILE.lockctl-due remains next to FILE. With --once, the exit status is then 1."
         })
@@ -70,7 +70,9 @@ public final class RenderCommand extends CellCommand {
     @Option(
             names = "--settle",
             paramLabel = "SECONDS",
-            description = "waits until changes pause for this long, but at most five times as long; default: 0.25")
+            description =
+                    "waits until nothing has changed for this long before it writes FILE, but at most five times as long;"
+                            + " default: 0.25")
     private double settleSeconds = 0.25;
 
     @Option(

@@ -23,11 +23,13 @@ import picocli.CommandLine.Parameters;
         description = {
             "Copies a directory of the cell, as of one revision, into a local directory.",
             "  lockctl export /ls/local/app ./settings",
-            "The export fails and changes nothing if more files than fit into one transaction keep changing"
-                    + " faster than lockctl reads them. Each file is replaced as a whole, so DIR needs space for a second"
+            "If files keep changing faster than lockctl reads them, and those files do not fit into one"
+                    + " transaction, the export fails and changes nothing. Each file is replaced as a whole, so DIR needs"
+                    + " space for a second"
                     + " copy. The parent of DIR must exist. The export never writes to or through a symbolic link.",
             "In --exclude, '*.md' matches at any depth, 'prod/secrets' matches from the top, and ** crosses"
-                    + " directories. Braces and brackets work as in a shell, and also match themselves. Each alternative in"
+                    + " directories. Braces and brackets work as in a shell. A pattern also matches a name that contains"
+                    + " them literally. Each alternative in"
                     + " braces is a separate pattern, up to 1,000.",
             "Only --all copies .gitignore, .gitattributes, .gitmodules, .gitkeep, *~, .*.swp, #*#, .#*, .idea,"
                     + " .vscode, .DS_Store and Thumbs.db. A file that is unreadable, too large or has an invalid name is"

@@ -34,9 +34,10 @@ import picocli.CommandLine.Parameters;
                     + " concurrent change.",
             "  lockctl import --dry-run ./settings /ls/local/app",
             "One transaction holds 64 changed files, or about 125 files in new directories, with a total of 750"
-                    + " KiB. A larger import prints a warning first, prunes last, waits at the rate limit, and continues"
+                    + " KiB. A larger import uses several transactions, and prints a warning first. It deletes files last,"
+                    + " waits when it reaches the rate limit, and continues"
                     + " after a leader change. --quiet and --json also hide the command that undoes the import.",
-            "--prune rejects a directory with nothing to copy, and keeps a node whose lock is in use when the"
+            "With --prune, the import fails if DIR contains nothing to copy. --prune keeps a node whose lock is in use when the"
                     + " import starts. In the root directory it keeps acl and services, unless DIR has them. Without"
                     + " --prune, a file cannot become a directory, or vice versa. An import never overwrites an ephemeral"
                     + " node.",
