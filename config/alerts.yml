@@ -93,7 +93,7 @@ groups:
           runbook_url: docs/running/troubleshooting.md#the-leader-changes-often
 
       - alert: LockserviceDiskFull
-        # A small disk never has 1 GB to spare, so 20 % of free space is enough.
+        # A small disk never has 1 GB to spare, so it is enough if 20 % of the disk is free.
         expr: |
           lockservice_disk_low == 1 or (
             disk_free_bytes - ignoring (path) 3 * lockservice_checkpoint_size_bytes < 1e9

@@ -2630,8 +2630,8 @@ components:
           type: string
           maxLength: 64
           description: >-
-            for `expect`: if the node has this attribute, one of the attribute's words must be in `oneOf`. The word `range:a00:a7f` stands
-            for all words of that length from `a00` to `a7f`
+            for `expect`: if the node has this attribute, one of the attribute's words must be in `oneOf`. In the attribute's value, the word
+            `range:a00:a7f` stands for all words of that length from `a00` to `a7f`
         oneOf: {type: array, maxItems: 64, items: {type: string}}
     Attributes:
       type: object
@@ -2728,8 +2728,8 @@ components:
           maximum: 31536000000
           default: 86400000
           description: >-
-            the cell removes an instance without a session after it has been down for this long. A restart of the cell resets this timer,
-            and a drain stops it
+            the cell removes an instance without a session after it has been down for this long. A drain stops this timer. The timer
+            continues after a restart of the cell, but can expire late. Until the upgrade to version 9 is finished, a restart resets it
     DrainRequest:
       type: object
       additionalProperties: false
