@@ -102,8 +102,8 @@ final class PeerMeters {
                 ofPeer.gauge(
                         "lockservice.bus.peer.silence",
                         MeterRegistrar.SECONDS,
-                        "Time since the last message from the peer, or NaN if there has been none. Consensus does not need links"
-                                + " between followers",
+                        "Time since the last message from the peer, or NaN if there has been none. Replication does not use the"
+                                + " links between followers, but the next election needs them",
                         () -> ofBus(peer, each -> each.heardMs() < 0 ? Double.NaN : each.heardMs() / MS_PER_SECOND)),
                 ofPeer.gauge(
                         "lockservice.bus.peer.pending",
