@@ -61,7 +61,7 @@ final class SavedJsonTest extends ResourceTest {
                 "{\u201cwaitMs\u201d:5}   | in straight double quotes",
                 "{\"waitMs\":\u00a05}     | line 1, column 11: this character cannot stand here",
                 "{\"waitMs\":05}          | without a plus sign or leading zeros",
-                "{\"waitMs\":5            | it ends too early",
+                "{\"waitMs\":5            | it is truncated",
                 "{\"waitMs\":\"05\"}      | waitMs must be a whole number from 0 to 60000: the text there begins with 0",
             })
     void anErrorNamesItsCauseAndPosition(String body, String expected) {

@@ -81,7 +81,7 @@ class CertificatesTest {
     void aCertificateThatTheOthersWouldRefuseIsNamed() throws IOException {
         Path strangers = new TestAuthority("strangers").write(directory);
         String stranger = problem(new Tls(own.certificate(), own.key(), strangers, false));
-        assertTrue(stranger.contains("tls.certificate: of CN=replica-1 would be refused"), stranger);
+        assertTrue(stranger.contains("tls.certificate: of CN=replica-1 would be rejected"), stranger);
         String expired = problem(files(authority.signExpired("replica-1"), "expired"));
         assertTrue(expired.contains("has expired: NotAfter"), expired);
     }

@@ -227,7 +227,7 @@ class AclCommandsTest {
         Ran ran = run("acl check");
         assertEquals(4, ran.status(), ran::toString);
         assertTrue(ran.out().matches("(?s).*\n127.0.0.1 +2 +1 .* ago +Java-http-client.*"), ran::out);
-        assertTrue(ran.out().contains("replica 3 are unknown, because " + third + " does not answer"), ran::out);
+        assertTrue(ran.out().contains("replica 3 are unknown, because " + third + " does not respond"), ran::out);
     }
 
     @Test

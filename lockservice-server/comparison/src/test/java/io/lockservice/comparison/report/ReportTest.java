@@ -59,7 +59,7 @@ final class ReportTest {
         add(Product.LOCKSERVICE, Subject.SLOW_WRITES_ALONE, Map.of(Figure.SYNCS, 1.1));
         add(Product.ETCD, Subject.SLOW_WRITES_ALONE, Map.of(Figure.SYNCS, 3.3));
         add(Product.ZOOKEEPER, Subject.SLOW_WRITES_ALONE, Map.of(Figure.SYNCS, 2.2));
-        assertHas("| a lone write, in syncs | 1.1 | 3.3 | 2.2 | 2 |");
+        assertHas("| latency of a single write, in syncs | 1.1 | 3.3 | 2.2 | 2 |");
     }
 
     @Test

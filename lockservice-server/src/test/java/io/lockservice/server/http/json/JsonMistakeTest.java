@@ -18,8 +18,8 @@ final class JsonMistakeTest {
                     {"a":007}        | without a plus sign or leading zeros
                     {"a":True}       | 'True' is no value; write text in double quotes
                     {"a":[1}         | '}' closes nothing that is open here
-                    {"a":[1          | it ends too early; close each string, array and object
-                    {"a":"b          | it ends too early; close each string, array and object
+                    {"a":[1          | it is truncated; close each string, array and object
+                    {"a":"b          | it is truncated; close each string, array and object
                     {"a":1,}         | a value is missing before '}', or there is a comma too many
                     {"a":[1,]}       | a value is missing before ']', or there is a comma too many
                     {/* a */}        | JSON has no comments
