@@ -53,7 +53,7 @@ async function send(method, path, {accept = 'application/json', json, bytes, hea
     const response = await fetch(path, request);
     // Every reply of a replica has this header. Without it, a proxy answered.
     if (!response.headers.has('Lockservice-Replica')) {
-        throw Object.assign(new Error(`A proxy answered with status ${response.status}.`), {status: response.status});
+        throw Object.assign(new Error(`A proxy responded with status ${response.status}.`), {status: response.status});
     }
     return response;
 }
@@ -128,7 +128,7 @@ export const ask = async (path, json, signal) => (await answered('POST', path, {
  */
 export async function recheck(reading, objection) {
     const now = await reading.catch(failed => (failed.isFinal ? undefined
-        : Promise.reject(new Error('The change was not sent, because the cell did not answer. Try again.'))));
+        : Promise.reject(new Error('The change was not sent, because the cell did not respond. Try again.'))));
     const changed = now && objection(now);
     if (changed) throw new Error(`${changed} Cancel, and look at it again.`);
 }
@@ -138,7 +138,7 @@ const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
 
 /** The cell's own words for this refusal are meant for programs. */
 const forUser = failed => (failed.code === 'permission-denied' && failed.message.includes('another origin')
-    ? new Error(`The cell refuses changes through this proxy. The proxy must pass on the header Host: ${location.host}.`) : failed);
+    ? new Error(`The cell rejects changes through this proxy. The proxy must pass on the header Host: ${location.host}.`) : failed);
 
 /**
  * Changes something, at most once. If the leader changes or a reply is lost, it asks again with the same key. The message of
@@ -158,7 +158,7 @@ export async function change(method, path, {json, bytes, headers: own, reason, i
             if (attempt > 0 && UNAWARE.includes(failed.code)) throw new Error(`${failed.message}. ${MAY_BE_MADE}`);
             if (failed.isFinal || failed.status < 500) throw forUser(failed);
             if (attempt === PAUSES_MS.length) {
-                const cause = failed instanceof Refusal ? `The cell could not answer: ${failed.problem.title}.` : 'The replica did not answer.';
+                const cause = failed instanceof Refusal ? `The cell could not serve the request: ${failed.problem.title}.` : 'The replica did not respond.';
                 throw new Error(`${cause} ${MAY_BE_MADE}`);
             }
         }

@@ -104,7 +104,7 @@ function Login({problem, done}) {
 /** Says that the replica of this page is gone, and leads to the others. */
 const Unreachable = ({cell}) => html`
     <p class="banner bad" role="alert">
-        <strong>${cell ? `Replica ${cell.asked} does not answer.` : 'The cell does not answer.'}</strong>
+        <strong>${cell ? `Replica ${cell.asked} does not respond.` : 'The cell does not respond.'}</strong>
         <span>Trying again every second.${cell && ` What you see is from ${clock(cell.seen)}.`}</span>
         ${cell && html`<${OtherConsoles} cell=${cell} lead="Continue at" />`}
     </p>`;

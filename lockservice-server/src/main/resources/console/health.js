@@ -41,9 +41,9 @@ export function findings(cell, metrics, latest) {
         if (replica.refusal) {
             add('warn', `${name} is too old.`, replica.refusal);
         } else if (replica.reachable === false && observes(replica)) {
-            add('warn', `${name} does not answer.`, `The cell does not need it. Read its log on ${replica.host}, and check its network.`);
+            add('warn', `${name} does not respond.`, `The cell does not need it. Read its log on ${replica.host}, and check its network.`);
         } else if (replica.reachable === false && !replica.problem?.includes('disk')) {
-            add('warn', `${name} does not answer.`, `Check its process on ${replica.host}, and its network.`);
+            add('warn', `${name} does not respond.`, `Check its process on ${replica.host}, and its network.`);
         } else if (replica.lagSlots > LAGGING_SLOTS) {
             add('warn', `${name} is ${plural(replica.lagSlots, 'slot')} behind.`,
                 'If this number does not fall, its disk or network is too slow.');
@@ -73,7 +73,7 @@ export function findings(cell, metrics, latest) {
             `The state takes ${bytes(metrics.heap)} of ${bytes(metrics.heapLimit)}. Start the replicas with a larger heap.`);
     }
     if (cell.leader !== null && latest && latest.failed > REFUSED_SHARE * latest.requests) {
-        add('warn', 'The cell refuses requests.',
+        add('warn', 'The cell rejects requests.',
             `${plural(latest.failed, 'request')} of ${latest.requests} failed lately. It was without a leader, or it is overloaded.`);
     }
     return found.sort((a, b) => ORDER.indexOf(a.level) - ORDER.indexOf(b.level));

@@ -8,7 +8,7 @@ import {Table} from './table.js';
 const isBehind = replica => replica.lagSlots > 0;
 
 export const State = ({replica}) => (replica.refusal ? html`<${Badge} level="bad">too old<//>` : replica.reachable === false
-    ? html`<${Badge} level=${observes(replica) ? 'warn' : 'bad'}>${observes(replica) && 'observer, '}no answer<//>`
+    ? html`<${Badge} level=${observes(replica) ? 'warn' : 'bad'}>${observes(replica) && 'observer, '}no response<//>`
     : replica.reachable === null ? html`<${Badge}>unknown<//>`
         : html`<${Badge} level=${replica.role === 'learner' || replica.diskLow || replica.problem ? 'warn' : 'good'}>${replica.role}${replica.diskLow && ', disk nearly full'}<//>`);
 

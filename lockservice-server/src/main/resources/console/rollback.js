@@ -20,7 +20,7 @@ function Plan({name, revision, plan}) {
         <p role="status">${plan.count === 0 ? 'There is nothing to change.' : `This makes ${plural(plan.count, 'change')}.`}
             ${plan.count > changes.length && ` The first ${count(changes.length)} are listed.`}</p>
         ${plan.transactions > 1 && html`<p class="note warn"><strong>This is not atomic.</strong> It takes ${count(plan.transactions)} transactions,
-            ${' '}so programs can see a mix of old and new files. Keep this page open until it is done.</p>`}
+            ${' '}so applications can see a mix of old and new files. Keep this page open until it is done.</p>`}
         <${Changes} changes=${changes} row=${(each, i) => html`<${Change} top=${name} name=${each.name} kind=${each.kind} what=${each.action}
             from=${each.action === 'create' ? null : plan.revision} to=${each.action === 'delete' ? null : revision} isOpen=${i < OPEN} />`} />
         ${kept.length > 0 && html`<p>These did not exist then. They stay, because their locks are in use or something in them stays.</p>

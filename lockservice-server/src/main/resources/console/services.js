@@ -81,7 +81,7 @@ function List({cell, user, search, onSearch}) {
             <${GoTo} label="Another service" addressOf=${serviceAddress} /></section>`}
         <${Problem} problem=${problem} />
         ${data && html`
-            ${data.unread.map(name => html`<p class="note warn text">The instances of ${name} do not fit into a reply, so this list leaves it out.</p>`)}
+            ${data.unread.map(name => html`<p class="note warn text">The instances of ${name} do not fit into a response, so this list omits that service.</p>`)}
             ${services.length > 0 && html`<${Summary} services=${services} />`}
             <${LongTable} label="Services, the worst first" kind="services" keyOf=${each => each.name} rows=${services} what=${search}
                 empty=${data.search ? 'No service has that in its name, or in the id, address or tags of an instance.'

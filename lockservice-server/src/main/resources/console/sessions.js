@@ -28,7 +28,7 @@ function List() {
         <${Problem} problem=${problem} />
         ${data && html`
             <${LongTable} label="Sessions" kind="sessions" keyOf=${session => session.session} rows=${found} what=${text} note=${noteOn(data)}
-                empty=${text ? 'No session has that in its client, machine, principal, id or metadata.' : 'No program has a session.'} columns=${[
+                empty=${text ? 'No session has that in its client, machine, principal, id or metadata.' : 'No client has a session.'} columns=${[
                     ['Client', session => html`<a href=${`#/sessions/${session.session}`}>${session.client || 'without a name'}</a>`, '',
                         session => session.client],
                     ['Machine', session => html`<${Machine} of=${session} />`, '', machineOf],
@@ -60,7 +60,7 @@ function Session({id}) {
                     <p>Its locks are released and its ephemeral files deleted.</p><//>`}
         </div>
         <p class="lead name">${id}</p>
-        <p role="status">${isGone && html`<span class="note warn">This session has ended.</span>`}</p>
+        <p role="status">${isGone && html`<span class="note warn">This session was closed or has expired.</span>`}</p>
         ${problem?.code === 'permission-denied' ? html`<p class="empty">Only operators and the principal that opened a session can look at it.
             ${' '}The page of a <a href="#/locks">lock</a> shows the machines of its holders.</p>` : !isGone && html`<${Problem} problem=${problem} />`}
         ${session && !isGone && html`

@@ -171,7 +171,7 @@ class ConsoleTeamsTest {
             calls.send("PUT", "/v1/files/ls/test/services/a-large/" + i + "?parents=true", large);
         }
         browser.reload();
-        browser.go("services", "The instances of a-large do not fit into a reply");
+        browser.go("services", "The instances of a-large do not fit into a response");
         browser.awaitRows("a-mail none up", "a-web all up");
         calls.send("DELETE", "/v1/nodes/ls/test/services/a-large?recursive=true", "");
         browser.reload();
@@ -342,8 +342,8 @@ class ConsoleTeamsTest {
         browser.go("", "Replica 2\nepoch");
         cell.stop(3, 2);
         browser.await("The cell has no leader.");
-        browser.await("Replica 2 does not answer.");
-        browser.await("Replica 3 does not answer.");
+        browser.await("Replica 2 does not respond.");
+        browser.await("Replica 3 does not respond.");
         browser.await("Compare it with replica 2 or replica 3.");
         assertAbsent("overloaded");
         check("no-leader");

@@ -150,7 +150,7 @@ class ConsoleTest {
         cell.start(2, 3);
         browser.await("The cell is healthy");
         cell.stop(1);
-        browser.await("Replica 1 does not answer.");
+        browser.await("Replica 1 does not respond.");
         browser.check("the page without its replica");
         browser.save(IMAGES.resolve("away-light.png"));
         cell.start(1);
@@ -186,7 +186,7 @@ class ConsoleTest {
                 "/v1/cell/replicas",
                 "{\"id\":4,\"host\":\"127.0.0.1\",\"bus\":%d,\"http\":%d,\"observer\":true}"
                         .formatted(ports.get(0), ports.get(1)));
-        browser.go("", "Observer 4 does not answer.");
+        browser.go("", "Observer 4 does not respond.");
         browser.await("of 3 voters");
         browser.awaitValue("document.querySelector('.verdict').className", "verdict warn");
         assertEquals("warn: Observer 4 reaches no leader.", browser.run("""
