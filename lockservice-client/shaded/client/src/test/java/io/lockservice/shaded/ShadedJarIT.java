@@ -194,7 +194,7 @@ class ShadedJarIT {
                 "io.lockservice.client.released.ReleasedService.main(urls);",
                 "-cp",
                 release.jar(Release.Part.INTERFACE).toString(),
-                "../../src/test/java/io/lockservice/client/released/ReleasedService.java");
+                "../../system-tests/src/test/java/io/lockservice/client/released/ReleasedService.java");
         run(cell, List.of(), "-cp", String.join(File.pathSeparator, classes.toString(), API, SHADED), "app.Main");
     }
 
