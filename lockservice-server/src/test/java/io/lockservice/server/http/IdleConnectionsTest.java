@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 final class IdleConnectionsTest {
     private static final int CONNECTIONS = 9_900;
     private static final int OTHER_FILES = 200;
-    private static final int BATCH = 300;
+
+    /** Fewer than the server's 32 spare connections. More could overtake a request's connection on another socket loop, and evict it. */
+    private static final int BATCH = 15;
+
     private static final int MAX_BYTES_EACH = 16 << 10;
     private static final byte[] BEGINNING = "GET /v1/cell HTTP/1.1\r\nHost:".getBytes(StandardCharsets.US_ASCII);
 
@@ -36,7 +39,7 @@ final class IdleConnectionsTest {
             while (idle.size() < count) {
                 idle.add(begin(server.port()));
                 if (idle.size() % BATCH == 0) {
-                    // The server accepts connections in their order, so the queue of the system is empty now.
+                    // This also empties the system's queue of connections that the server has not accepted yet.
                     assertServed(server);
                 }
             }

@@ -121,8 +121,11 @@ final class FullStateTest {
 
     private HttpResponse<String> write(CellProcesses cell, int id, String directory, String content) throws Exception {
         if (content.length() <= SMALL_BYTES) {
-            // A transaction makes no parents. If this write is refused, so is the transaction.
-            send(cell, id, "PUT", "/v1/files" + directory + "first?parents=true", "");
+            // The transaction does not create its directory.
+            HttpResponse<String> first = send(cell, id, "PUT", "/v1/files" + directory + "first?parents=true", "");
+            if (first.statusCode() == 507) {
+                return first;
+            }
         }
         return content.length() > SMALL_BYTES
                 ? send(cell, id, "PUT", "/v1/files" + directory + "0?parents=true", content)
