@@ -37,8 +37,12 @@ enum Kind {
         return switch (this) {
             case GO, HTTP -> List.of(buildGo(directory), toString());
             case PYTHON ->
-                List.of("env", "PYTHONPATH=" + Language.PYTHON.sources(), "python3", "python/tests/fleet.py");
-            case NODE -> List.of("env", "node", "node/test/fleet.js");
+                List.of(
+                        "env",
+                        "PYTHONPATH=" + Language.PYTHON.sources(),
+                        "python3",
+                        Language.PYTHON.sources() + "/tests/fleet.py");
+            case NODE -> List.of("env", "node", Language.NODE.sources() + "/test/fleet.js");
             case JAVA ->
                 Programs.java(JavaProgram.class, System.getProperty("java.class.path"), List.of("-XX:+UseSerialGC"));
         };
