@@ -387,9 +387,10 @@ public final class Attempts {
             pause(failed, Math.min(restMs, CHECK_MS), true);
             return;
         }
-        // Behind a proxy, only a new connection can lead to a replica that has a leader.
-        boolean needsProbe = hasFailedWith(ProblemCode.NO_LEADER, ProblemCode.TOO_STALE)
-                && !failover.members().contains(failed.address);
+        // Behind a proxy, a retry would use the same connection again, even if that has no leader or does not open.
+        boolean needsProbe =
+                (lastFailure instanceof NotSentException || hasFailedWith(ProblemCode.NO_LEADER, ProblemCode.TOO_STALE))
+                        && !failover.members().contains(failed.address);
         Address probed = needsProbe ? detector.probe(failed, FailureDetector.MIN_RECONNECT_MS) : null;
         send(probed == null ? nextAddress() : probed);
     }

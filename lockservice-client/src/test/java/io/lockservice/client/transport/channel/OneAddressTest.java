@@ -12,6 +12,8 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
+import io.lockservice.client.credentials.BearerToken;
+import io.lockservice.client.credentials.Tls;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
@@ -23,6 +25,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +42,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class OneAddressTest {
     private static final Operation READ = Operation.get("/v1/nodes/ls/local");
 
+    /** The defaults. */
+    private static final ChannelSettings SETTINGS =
+            new ChannelSettings(1_000, 3_000, 1_024, BearerToken.ofHeader(null), Tls.DEFAULT, 10_000);
+
     private final ClientFixture fixture = new ClientFixture();
     private final VirtualProxy proxy = new VirtualProxy(fixture);
 
@@ -49,8 +56,7 @@ final class OneAddressTest {
         VirtualTime.Machine machine = fixture.time.machine();
         return ClientFixture.client(
                 machine,
-                new ChannelTransport(
-                        FakeWire.loop(machine), new ChannelSettings(1_000, 3_000, 1_024, null), proxy, fixture.network),
+                new ChannelTransport(FakeWire.loop(machine), SETTINGS, proxy, fixture.network),
                 ClientOptions.of("http://proxy:1").followLeader(false),
                 new Failover.Chance(new Random(1), "client."));
     }
@@ -63,6 +69,45 @@ final class OneAddressTest {
         assertHolds(session, 20_000);
         assertThat(proxy.dialled).isLessThanOrEqualTo(5);
         assertEquals(1, proxy.open);
+    }
+
+    /** A slow response makes the client more patient than the time that a call waits for a connection. */
+    @ParameterizedTest
+    @CsvSource({"1, 4", "450, 3", "700, 2", "1500, 1"})
+    void aHolderGetsPastConnectionsThatDoNotOpen(int lastResponseMs, int unopened) {
+        LockServiceClient client = client(A);
+        Session session = fixture.session(client);
+        assertHolds(session, 6_000);
+        hangAfterResponse(client, lastResponseMs, unopened);
+        for (int ms = 0; ms < 20_000; ms += 50) {
+            fixture.time.advanceMs(50);
+            assertThat(session.remainingMs()).isGreaterThan(1_000);
+        }
+        assertEquals(1, proxy.open);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 450, 700, 1_500})
+    void aCallGetsPastAConnectionThatDoesNotOpen(int lastResponseMs) {
+        LockServiceClient client = client(A);
+        fixture.now(client.execute(READ));
+        hangAfterResponse(client, lastResponseMs, 1);
+        Future<Response> read = client.execute(READ);
+        fixture.time.advanceMs(9_000);
+        assertTrue(read.succeeded());
+    }
+
+    /** The replica hangs after one more response, and the next {@code unopened} connections do not open. */
+    private void hangAfterResponse(LockServiceClient client, int responseMs, int unopened) {
+        fixture.network.latencyMs(responseMs);
+        client.execute(READ);
+        fixture.time.advanceMs(5);
+        fixture.network.latencyMs(1);
+        fixture.time.advanceMs(responseMs);
+        fixture.network.replica(A, ReplicaMode.SILENT);
+        proxy.turns.clear();
+        proxy.turns.addAll(Collections.nCopies(unopened, UNREACHABLE));
+        proxy.turns.add(B);
     }
 
     @ParameterizedTest
