@@ -85,6 +85,7 @@ final class Nemesis {
             host.disk().speed(plan.conditions().syncNanos());
             host.disk().queueReads(false);
             host.disk().makeRoom();
+            host.disk().checkpoints().stopFailingTransfers();
             if (plan.guards().smallHeaps()) {
                 host.limitHeap(1 << 30);
             }

@@ -74,6 +74,7 @@ public final class Checkpoints {
     private long installedSlot;
     private long process;
     private int taken;
+    private boolean failsTransfers = true;
     private LongPredicate isLastCopy = slot -> false;
 
     Checkpoints(Scheduler scheduler, SplittableRandom random, BooleanSupplier isFull) {
@@ -101,6 +102,11 @@ public final class Checkpoints {
     /** Spares a peer's checkpoint if its slot passes this test. No cell survives the loss of all copies of its state. */
     void spare(LongPredicate ifLastCopy) {
         isLastCopy = ifLastCopy;
+    }
+
+    /** Injects no further failures into transfers. Otherwise no deadline could bound the time that a replica needs to catch up. */
+    public void stopFailingTransfers() {
+        failsTransfers = false;
     }
 
     private void noteAllAsRegular() {
@@ -234,7 +240,9 @@ public final class Checkpoints {
         later(SLOWEST_CHUNK_NANOS, () -> {
             boolean follows = chunk.name().equals(fetching) && chunk.offset() == fetched.length;
             long chunks = 1 + chunk.name().lengthBytes() / Math.max(1, chunk.bytes().length);
-            if (!follows || random.nextLong(ONE_TRANSFER_FAILS_IN * chunks) == 0 || isFull.getAsBoolean()) {
+            if (!follows
+                    || (random.nextLong(ONE_TRANSFER_FAILS_IN * chunks) == 0 && failsTransfers)
+                    || isFull.getAsBoolean()) {
                 failed.run();
                 return;
             }
