@@ -13,7 +13,7 @@ const (
 	minReconnect = 500 * time.Millisecond
 	maxReconnect = 10 * time.Second
 	// For a keep-alive, the interval between new connections is the age of the search divided by this number.
-	keepAliveUrgency = 2
+	keepAliveUrgency = 3
 	// Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
 	maxHTTPProbe = time.Second
 	// Writes may all be waiting for a disk. So after this many retries without a response to any write, they are no
@@ -116,16 +116,19 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 		}
 	}
 	// The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
-	grown := s.connected.Sub(s.started)
+	age := s.connected.Sub(s.started)
+	grown := age
 	if a.isKeepAlive {
 		grown /= keepAliveUrgency
 	}
-	least := longer(minReconnect*time.Duration(len(order)), shorter(2*d.responseTime(), d.overdue(a)))
-	reconnect := shorter(longer(least, grown), maxReconnect)
-	isFirstRound, interval := s.asked[next].IsZero(), shorter(reconnect, d.overdue(a))
+	grown = shorter(grown, maxReconnect)
+	least := longer(minReconnect*time.Duration(len(order)), shorter(2*d.responseTime(), d.overdue(a))-age)
+	isFirstRound, interval := s.asked[next].IsZero(), shorter(longer(least, grown), d.overdue(a))
 	if isBalanced {
 		interval = shorter(interval, longer(maxHTTPProbe, 2*d.responseTime()))
 	}
+	// A probe opens a new connection if waiting for the next probe would exceed the interval between new connections.
+	reconnect := longer(least, grown-interval)
 	if s.priority != a.priority() {
 		interval = d.overdue(a)
 	} else if isFirstRound {

@@ -14,7 +14,7 @@ const MIN_RECONNECT_MS = 500;
 const MAX_RECONNECT_MS = 10_000;
 
 /** For a keep-alive, the interval between new connections is the age of the search divided by this number. */
-const KEEP_ALIVE_URGENCY = 2;
+const KEEP_ALIVE_URGENCY = 3;
 
 /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
 const MAX_HTTP_PROBE_MS = 1_000;
@@ -105,10 +105,10 @@ class FailureDetector {
         const asked = search.asked.add(late.replica);
         const unasked = order.find((each) => !asked.has(each));
         // The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
-        const grownMs = (search.connectedMs - search.startMs) / (late.isKeepAlive ? KEEP_ALIVE_URGENCY : 1);
-        const minMs = Math.max(MIN_RECONNECT_MS * order.length, Math.min(2 * this.roundTripMs, overdueMs));
-        const reconnectMs = Math.min(Math.max(minMs, grownMs), MAX_RECONNECT_MS);
-        let intervalMs = unasked ? this.lateMs(late) : Math.min(reconnectMs, overdueMs);
+        const ageMs = search.connectedMs - search.startMs;
+        const grownMs = Math.min(ageMs / (late.isKeepAlive ? KEEP_ALIVE_URGENCY : 1), MAX_RECONNECT_MS);
+        const minMs = Math.max(MIN_RECONNECT_MS * order.length, Math.min(2 * this.roundTripMs, overdueMs) - ageMs);
+        let intervalMs = unasked ? this.lateMs(late) : Math.min(Math.max(minMs, grownMs), overdueMs);
         if (this.isHttpAtProxy(late))
             intervalMs = Math.min(intervalMs, Math.max(MAX_HTTP_PROBE_MS, 2 * this.roundTripMs));
         const dueMs = search.probedMs + (search.priority === late.priority ? intervalMs : overdueMs);
@@ -117,7 +117,8 @@ class FailureDetector {
         const next = unasked ?? [...asked].find((each) => order.includes(each)) ?? order[0];
         search.probedMs = nowMs;
         if (unasked) search.connectedMs = nowMs;
-        else if (nowMs + 1 >= search.connectedMs + reconnectMs) {
+        else if (nowMs + 1 >= search.connectedMs + Math.max(minMs, grownMs - intervalMs)) {
+            // Waiting for the next probe would exceed the interval between new connections.
             search.connectedMs = nowMs;
             if (!search.firstReconnectMs.has(next)) search.firstReconnectMs.set(next, nowMs);
             // A second handshake beside a slow one helps only if it may reach another replica.

@@ -20,7 +20,7 @@ MIN_RECONNECT_SECONDS = 0.5
 _MAX_RECONNECT_SECONDS = 10
 
 # For a keep-alive, the interval between new connections is the age of the search divided by this number.
-_KEEP_ALIVE_URGENCY = 2
+_KEEP_ALIVE_URGENCY = 3
 
 # Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
 _MAX_HTTP_PROBE_SECONDS = 1
@@ -93,10 +93,10 @@ class FailureDetector:
         chosen = min(order, key=lambda each: asked.get(each, -math.inf))
         is_first_round = chosen not in asked
         # The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
-        grown = (search.connected - search.started) / (_KEEP_ALIVE_URGENCY if late.is_keep_alive else 1)
-        least = max(MIN_RECONNECT_SECONDS * len(order), min(2 * self.round_trip, overdue))
-        reconnect = min(max(least, grown), _MAX_RECONNECT_SECONDS)
-        interval = self.late(late) if is_first_round else min(reconnect, overdue)
+        age = search.connected - search.started
+        grown = min(age / (_KEEP_ALIVE_URGENCY if late.is_keep_alive else 1), _MAX_RECONNECT_SECONDS)
+        least = max(MIN_RECONNECT_SECONDS * len(order), min(2 * self.round_trip, overdue) - age)
+        interval = self.late(late) if is_first_round else min(max(least, grown), overdue)
         if late.is_by_http and replica.address not in listed:
             interval = min(interval, max(_MAX_HTTP_PROBE_SECONDS, 2 * self.round_trip))
         # The millisecond makes up for rounding.
@@ -105,7 +105,8 @@ class FailureDetector:
         search.probed = asked[chosen] = now
         if is_first_round:
             search.connected = now
-        elif now + 0.001 >= search.connected + reconnect:
+        elif now + 0.001 >= search.connected + max(least, grown - interval):
+            # Waiting for the next probe would exceed the interval between new connections.
             search.connected = now
             search.first_reconnect.setdefault(chosen, now)
             # A second handshake beside a slow one helps only if it may reach another replica.

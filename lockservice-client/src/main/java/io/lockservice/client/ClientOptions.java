@@ -207,8 +207,7 @@ public final class ClientOptions {
     /**
      * How long a call waits for a connection to a replica before it abandons the attempt, in milliseconds. For a WebSocket
      * {@link #channel(boolean) channel}, the default is 1,000 ms, and the channel keeps connecting in the background after the timeout. For
-     * an HTTP connection, the default is half of {@link #operationTimeoutMs}, but at least 1,000 ms. A keep-alive waits for a channel
-     * beyond this timeout, while the client also tries other connections.
+     * an HTTP connection, the default is half of {@link #operationTimeoutMs}, but at least 1,000 ms.
      */
     public ClientOptions connectTimeoutMs(int value) {
         connectTimeoutMs = (int) requirePositive(value, "connectTimeoutMs");

@@ -22,7 +22,7 @@ final class FailureDetector {
     private static final long MAX_RECONNECT_MS = 10_000;
 
     /** For a keep-alive, the interval between new connections is the age of the search divided by this number. */
-    private static final int KEEP_ALIVE_URGENCY = 2;
+    private static final int KEEP_ALIVE_URGENCY = 3;
 
     /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
     private static final long MAX_HTTP_PROBE_MS = 1_000;
@@ -125,10 +125,9 @@ final class FailureDetector {
         asked.retainAll(endpoints.all());
         boolean isFirstRound = endpoints.hasOtherThan(asked);
         // The interval grows with the age of the search, so that a fleet does not overload a slow cell.
-        long grownMs = connectedMs / (late.isKeepAlive() ? KEEP_ALIVE_URGENCY : 1);
-        long minMs = Math.max(MIN_RECONNECT_MS * endpoints.size(), Math.min(slowMs(), overdueMs(late)));
-        long reconnectMs = Math.min(Math.max(minMs, grownMs), MAX_RECONNECT_MS);
-        long intervalMs = isFirstRound ? lateMs(late) : Math.min(reconnectMs, overdueMs(late));
+        long grownMs = Math.min(connectedMs / (late.isKeepAlive() ? KEEP_ALIVE_URGENCY : 1), MAX_RECONNECT_MS);
+        long minMs = Math.max(MIN_RECONNECT_MS * endpoints.size(), Math.min(slowMs(), overdueMs(late)) - connectedMs);
+        long intervalMs = isFirstRound ? lateMs(late) : Math.min(Math.max(minMs, grownMs), overdueMs(late));
         if (withoutChannel.containsKey(late.address) && !failover.members().contains(late.address)) {
             intervalMs = Math.min(intervalMs, Math.max(MAX_HTTP_PROBE_MS, slowMs()));
         }
@@ -140,7 +139,8 @@ final class FailureDetector {
                 isFirstRound ? endpoints.best(asked) : asked.iterator().next();
         if (!asked.remove(address)) {
             connectedMs = probedMs;
-        } else if (probedMs - connectedMs >= reconnectMs) {
+        } else if (probedMs - connectedMs >= Math.max(minMs, grownMs - intervalMs)) {
+            // Waiting for the next probe would exceed the interval between new connections.
             connectedMs = probedMs;
             reconnectedNanos.putIfAbsent(address, failover.loop().elapsedNanos());
             failover.transport().reopen(address);

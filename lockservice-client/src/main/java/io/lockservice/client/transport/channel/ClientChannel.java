@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,8 +147,7 @@ final class ClientChannel implements Wire.Listener {
 
     /**
      * Lets the waiting calls try another replica. The attempt to open this connection continues. On a busy machine every
-     * connection may take this long, so a client that gave up and began again each time would never have one. Keep-alives continue to wait,
-     * because the failure detector opens no further connection for a call that is backing off.
+     * connection may take this long, so a client that gave up and began again each time would never have one.
      */
     private void openingTakesLong() {
         String late = "did not open a channel within " + settings.openTimeoutMs() + " ms";
@@ -158,7 +156,7 @@ final class ClientChannel implements Wire.Listener {
             return;
         }
         forgetOpening = loop.later(settings.openTimeoutMs(), this::openingTakesLong);
-        fail(each -> !each.messages().isKeepAlive(), false, late);
+        failAll(false, late);
     }
 
     @Override
@@ -377,14 +375,14 @@ final class ClientChannel implements Wire.Listener {
         }
         // Before the calls fail, because their retries must not end up on this channel again.
         owner.over(this, atFault, why);
-        fail(each -> true, atFault, why);
+        failAll(atFault, why);
     }
 
-    private void fail(Predicate<ChannelCall> fails, boolean otherwise, String why) {
-        List<ChannelCall> failed = exchanges.values().stream().filter(fails).toList();
-        exchanges.values().removeIf(fails);
+    private void failAll(boolean otherwise, String why) {
+        List<ChannelCall> all = List.copyOf(exchanges.values());
+        exchanges.clear();
         ChannelBrokenException broken = new ChannelBrokenException(address + " " + why);
-        failed.forEach(exchange -> failOver(exchange, otherwise, broken));
+        all.forEach(exchange -> failOver(exchange, otherwise, broken));
     }
 
     private void failOver(ChannelCall exchange, boolean otherwise, ChannelBrokenException broken) {

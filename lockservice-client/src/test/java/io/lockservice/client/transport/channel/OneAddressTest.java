@@ -73,7 +73,7 @@ final class OneAddressTest {
 
     /** A slow response makes the client more patient than the time that a call waits for a connection. */
     @ParameterizedTest
-    @CsvSource({"1, 4", "450, 3", "700, 2", "1500, 1"})
+    @CsvSource({"1, 6", "300, 5", "450, 4", "700, 3", "1500, 2"})
     void aHolderGetsPastConnectionsThatDoNotOpen(int lastResponseMs, int unopened) {
         LockServiceClient client = client(A);
         Session session = fixture.session(client);
