@@ -268,9 +268,15 @@ public final class LockServiceClient implements AutoCloseable {
      * @hidden
      */
     public Pending<Response> begin(Operation operation, @Nullable Consumer<Response> interim) {
+        return begin(operation, interim, attempts -> {});
+    }
+
+    private Pending<Response> begin(
+            Operation operation, @Nullable Consumer<Response> interim, Consumer<Attempts> configure) {
         AtomicReference<@Nullable Attempts> begun = new AtomicReference<>();
         Future<Response> done = loop.call(() -> {
             Attempts attempts = failover.startCall(operation, interim);
+            configure.accept(attempts);
             begun.set(attempts);
             return refusedFences.watch(operation, attempts.future().map(Failover.Answered::response));
         });
@@ -292,6 +298,16 @@ public final class LockServiceClient implements AutoCloseable {
      */
     public <T> Pending<T> call(ApiCall<T> call) {
         return begin(call.operation()).map(call::read);
+    }
+
+    /**
+     * Sends a long poll like {@link #call}, but retries it as {@code immediate}. A retry that waited again could exceed the timeout.
+     *
+     * @hidden
+     */
+    public <T> Pending<T> poll(ApiCall<T> call, Operation immediate) {
+        return begin(call.operation(), null, attempts -> attempts.resendAs(immediate, late -> {}))
+                .map(call::read);
     }
 
     /** Returns a new, globally unique idempotency key. Use it if you retry a write yourself, so that the cell can detect duplicates. */

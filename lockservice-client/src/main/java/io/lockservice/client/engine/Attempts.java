@@ -199,10 +199,10 @@ public final class Attempts {
     }
 
     /**
-     * For a long poll without retries: {@code immediate} takes its place if the poll is late or moves. {@code taker} gets the successful
-     * responses that arrive after the operation has ended.
+     * For a long poll: all further attempts send {@code immediate}. Even a poll without retries is then resent if it is late or moves.
+     * {@code taker} gets the successful responses that arrive after the operation has ended.
      */
-    void resendAs(Operation immediate, Consumer<Failover.Answered> taker) {
+    public void resendAs(Operation immediate, Consumer<Failover.Answered> taker) {
         resent = immediate;
         furtherAnswers = taker;
     }

@@ -3,7 +3,6 @@ package io.lockservice.client.registry;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Problems;
-import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.Raw;
 import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.protocol.SameCell;
@@ -73,22 +72,24 @@ final class ServiceCache {
     }
 
     private Future<ServiceChange> read(long waitMs) {
-        Long since = canWait() ? revision : null;
         // Each request tries the newer parameters first, because the replicas may be upgraded at any time.
         // A replica that does not know them has only instances that are up.
-        return ask(ServiceApi.followService(name, since, waitMs, true, hasAnyStatus ? "any" : ""))
+        return ask(waitMs, true, hasAnyStatus ? "any" : "")
                 .recover(failure -> Problems.isBadField(failure, "changes", "status")
-                        ? ask(ServiceApi.followService(name, since, waitMs, false, ""))
+                        ? ask(waitMs, false, "")
                         : Future.failedFuture(failure))
                 .compose(this::take);
     }
 
-    private Future<Raw<ServiceApi.Service>> ask(ApiCall<ServiceApi.Service> call) {
+    private Future<Raw<ServiceApi.Service>> ask(long waitMs, boolean changes, String status) {
         if (closed) {
             return Future.failedFuture(new CancellationException("the cache of " + name + " is closed"));
         }
         Promise<Raw<ServiceApi.Service>> answered = Promise.promise();
-        Pending<Raw<ServiceApi.Service>> asked = client.call(call.raw());
+        Long since = canWait() ? revision : null;
+        Pending<Raw<ServiceApi.Service>> asked = client.poll(
+                ServiceApi.followService(name, since, waitMs, changes, status).raw(),
+                ServiceApi.followService(name, since, 0, changes, status).operation());
         asking = asked;
         asked.future()
                 .onComplete(result -> client.loop().execute(() -> {

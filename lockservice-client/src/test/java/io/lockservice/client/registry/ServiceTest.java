@@ -12,6 +12,7 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.observe.ClientObserver;
+import io.lockservice.client.transport.Call;
 import io.lockservice.client.virtual.ReplicaMode;
 import io.lockservice.client.virtual.VirtualTime;
 import io.lockservice.wire.Version;
@@ -27,6 +28,8 @@ import java.util.concurrent.CancellationException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Resolved services stay available during failures. Uses virtual time. */
 @Tag("long")
@@ -112,6 +115,20 @@ class ServiceTest {
         // A call that was begun before the cell came back may have been answered as of then.
         assertTrue(web.ageMs() <= POLL_MS + 1_000, "it is kept up to date again: " + web.ageMs());
         assertEquals(List.of("+1"), told.subList(0, 1));
+    }
+
+    /** A retry that waited again would exceed the timeout of the call. */
+    @ParameterizedTest
+    @EnumSource(names = {"REFUSING", "SILENT"})
+    void aReplicaThatFailsDuringALongPollCausesNoFailedUpdate(ReplicaMode failure) {
+        Service web = fixture.now(registry.resolve("web"));
+        fixture.time.advanceMs(POLL_MS * 3 / 4);
+        List<Call> polls = fixture.network.calls(HttpMethod.GET, "/v1/services");
+        fixture.network.replica(polls.get(polls.size() - 1).address().toString(), failure);
+        for (int ms = 0; ms < 2 * POLL_MS; ms += 10) {
+            fixture.time.advanceMs(10);
+            assertTrue(web.ageMs() <= POLL_MS + 1_000, "age: " + web.ageMs());
+        }
     }
 
     @Test
