@@ -122,7 +122,9 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 		grown /= keepAliveUrgency
 	}
 	grown = shorter(grown, maxReconnect)
-	least := longer(minReconnect*time.Duration(len(order)), shorter(2*d.responseTime(), d.overdue(a))-age)
+	// Slow responses delay the first new connection, but not until the search has expired.
+	first := shorter(shorter(2*d.responseTime(), d.overdue(a)), maxReconnect/2)
+	least := longer(minReconnect*time.Duration(len(order)), first-age)
 	isFirstRound, interval := s.asked[next].IsZero(), shorter(longer(least, grown), d.overdue(a))
 	if isBalanced {
 		interval = shorter(interval, longer(maxHTTPProbe, 2*d.responseTime()))

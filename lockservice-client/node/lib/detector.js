@@ -107,7 +107,9 @@ class FailureDetector {
         // The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
         const ageMs = search.connectedMs - search.startMs;
         const grownMs = Math.min(ageMs / (late.isKeepAlive ? KEEP_ALIVE_URGENCY : 1), MAX_RECONNECT_MS);
-        const minMs = Math.max(MIN_RECONNECT_MS * order.length, Math.min(2 * this.roundTripMs, overdueMs) - ageMs);
+        // Slow responses delay the first new connection, but not until the search has expired.
+        const firstMs = Math.min(2 * this.roundTripMs, overdueMs, MAX_RECONNECT_MS / 2);
+        const minMs = Math.max(MIN_RECONNECT_MS * order.length, firstMs - ageMs);
         let intervalMs = unasked ? this.lateMs(late) : Math.min(Math.max(minMs, grownMs), overdueMs);
         if (this.isHttpAtProxy(late))
             intervalMs = Math.min(intervalMs, Math.max(MAX_HTTP_PROBE_MS, 2 * this.roundTripMs));

@@ -95,7 +95,9 @@ class FailureDetector:
         # The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
         age = search.connected - search.started
         grown = min(age / (_KEEP_ALIVE_URGENCY if late.is_keep_alive else 1), _MAX_RECONNECT_SECONDS)
-        least = max(MIN_RECONNECT_SECONDS * len(order), min(2 * self.round_trip, overdue) - age)
+        # Slow responses delay the first new connection, but not until the search has expired.
+        first = min(2 * self.round_trip, overdue, _MAX_RECONNECT_SECONDS / 2)
+        least = max(MIN_RECONNECT_SECONDS * len(order), first - age)
         interval = self.late(late) if is_first_round else min(max(least, grown), overdue)
         if late.is_by_http and replica.address not in listed:
             interval = min(interval, max(_MAX_HTTP_PROBE_SECONDS, 2 * self.round_trip))

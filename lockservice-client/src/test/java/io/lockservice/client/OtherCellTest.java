@@ -5,6 +5,7 @@ import static io.lockservice.client.ClientFixture.B;
 import static io.lockservice.client.ClientFixture.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Response;
@@ -84,6 +85,18 @@ class OtherCellTest {
         world.time.advanceMs(3_000);
 
         assertThat(client.cellId()).isEqualTo(OTHER);
+        assertThat(ClientFixture.failure(NoLeaderException.class, poll)).hasMessageContaining("wrong-cell-id");
+    }
+
+    @Test
+    void aLongPollThatIsRetriedWithoutItsWaitFailsToo() {
+        otherCellAt("abc");
+        Future<?> poll = client.poll(
+                        ServiceApi.followService("web", 9L, 20_000, true, ""),
+                        ServiceApi.followService("web", 9L, 0, true, "").operation())
+                .future();
+        world.time.advanceMs(3_000);
+
         assertThat(ClientFixture.failure(NoLeaderException.class, poll)).hasMessageContaining("wrong-cell-id");
     }
 

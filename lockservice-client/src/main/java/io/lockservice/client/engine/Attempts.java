@@ -76,7 +76,10 @@ public final class Attempts {
     private final Set<Address> askedInRound = new HashSet<>();
     private final Set<Address> untrusted = new HashSet<>();
     private final Backoff pauses;
-    private final String firstCellId;
+
+    /** For a long poll that reads: the cell whose revision it names. Otherwise empty. */
+    private final String polledCellId;
+
     private final long startNanos;
     private final long firstSentNanos;
     private long deadlineNanos;
@@ -133,7 +136,7 @@ public final class Attempts {
         this.key = key;
         this.headers = headers;
         this.pauses = failover.pauses(operation);
-        this.firstCellId = failover.cellId();
+        this.polledCellId = operation.timing().lane() == Lane.WAIT && !operation.isWrite() ? failover.cellId() : "";
         this.startNanos = loop.elapsedNanos();
         Long earlierNanos = operation.timing().firstSentNanos();
         this.firstSentNanos = earlierNanos == null ? startNanos : earlierNanos;
@@ -239,6 +242,8 @@ public final class Attempts {
         } else if (!untrusted.isEmpty() && !failover.endpoints().hasOtherThan(untrusted)) {
             // The client is set up wrongly, so waiting does not help.
             after(UNTRUSTED_MS - TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - startNanos), this::giveUp);
+        } else if (isStillConnecting()) {
+            retry(attempt);
         } else {
             pause(attempt, attempt.isKeepAlive() ? pauses.cap(pauseMs) : pauseMs, atLeastMs > 0);
         }
@@ -344,10 +349,7 @@ public final class Attempts {
 
     /** A read that waits names a revision. A cell that was created again would hold it back, whatever changes there. */
     private boolean waitsForFormerCell() {
-        return operation.timing().lane() == Lane.WAIT
-                && !operation.isWrite()
-                && !firstCellId.isEmpty()
-                && !firstCellId.equals(failover.cellId());
+        return !polledCellId.isEmpty() && !polledCellId.equals(failover.cellId());
     }
 
     /** A late operation waits for the detector. It repeats by itself only if it is overdue at a replica that responds to other calls. */
@@ -388,11 +390,15 @@ public final class Attempts {
             return;
         }
         // Behind a proxy, a retry would use the same connection again, even if that has no leader or does not open.
-        boolean needsProbe =
-                (lastFailure instanceof NotSentException || hasFailedWith(ProblemCode.NO_LEADER, ProblemCode.TOO_STALE))
-                        && !failover.members().contains(failed.address);
+        boolean needsProbe = (isStillConnecting() || hasFailedWith(ProblemCode.NO_LEADER, ProblemCode.TOO_STALE))
+                && !failover.members().contains(failed.address);
         Address probed = needsProbe ? detector.probe(failed, FailureDetector.MIN_RECONNECT_MS) : null;
         send(probed == null ? nextAddress() : probed);
+    }
+
+    /** A connect timeout is silence, and no error to back off from. The call must be waiting when the connection opens. */
+    private boolean isStillConnecting() {
+        return lastFailure instanceof NotSentException && lastFailure.getCause() instanceof TimeoutException;
     }
 
     private boolean hasFailedWith(ProblemCode... codes) {

@@ -126,7 +126,9 @@ final class FailureDetector {
         boolean isFirstRound = endpoints.hasOtherThan(asked);
         // The interval grows with the age of the search, so that a fleet does not overload a slow cell.
         long grownMs = Math.min(connectedMs / (late.isKeepAlive() ? KEEP_ALIVE_URGENCY : 1), MAX_RECONNECT_MS);
-        long minMs = Math.max(MIN_RECONNECT_MS * endpoints.size(), Math.min(slowMs(), overdueMs(late)) - connectedMs);
+        // Slow responses delay the first new connection, but not until the search has expired.
+        long firstMs = Math.min(Math.min(slowMs(), overdueMs(late)), MAX_RECONNECT_MS / 2);
+        long minMs = Math.max(MIN_RECONNECT_MS * endpoints.size(), firstMs - connectedMs);
         long intervalMs = isFirstRound ? lateMs(late) : Math.min(Math.max(minMs, grownMs), overdueMs(late));
         if (withoutChannel.containsKey(late.address) && !failover.members().contains(late.address)) {
             intervalMs = Math.min(intervalMs, Math.max(MAX_HTTP_PROBE_MS, slowMs()));

@@ -156,7 +156,7 @@ final class ClientChannel implements Wire.Listener {
             return;
         }
         forgetOpening = loop.later(settings.openTimeoutMs(), this::openingTakesLong);
-        failAll(false, late);
+        failAll(false, new TimeoutException(address + " " + late));
     }
 
     @Override
@@ -375,24 +375,23 @@ final class ClientChannel implements Wire.Listener {
         }
         // Before the calls fail, because their retries must not end up on this channel again.
         owner.over(this, atFault, why);
-        failAll(atFault, why);
+        failAll(atFault, new ChannelBrokenException(address + " " + why));
     }
 
-    private void failAll(boolean otherwise, String why) {
+    private void failAll(boolean otherwise, Exception cause) {
         List<ChannelCall> all = List.copyOf(exchanges.values());
         exchanges.clear();
-        ChannelBrokenException broken = new ChannelBrokenException(address + " " + why);
-        all.forEach(exchange -> failOver(exchange, otherwise, broken));
+        all.forEach(exchange -> failOver(exchange, otherwise, cause));
     }
 
-    private void failOver(ChannelCall exchange, boolean otherwise, ChannelBrokenException broken) {
+    private void failOver(ChannelCall exchange, boolean otherwise, Exception cause) {
         exchange.stopTimer();
         if (exchange.messages().isBegun()) {
-            exchange.promise().fail(broken);
+            exchange.promise().fail(cause);
         } else if (otherwise) {
             owner.otherwise(exchange.rest(loop.nanoTime()), exchange.promise());
         } else {
-            exchange.promise().fail(new NotSentException(String.valueOf(broken.getMessage()), broken));
+            exchange.promise().fail(new NotSentException(String.valueOf(cause.getMessage()), cause));
         }
     }
 }

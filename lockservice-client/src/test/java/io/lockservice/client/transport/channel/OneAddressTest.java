@@ -97,6 +97,28 @@ final class OneAddressTest {
         assertTrue(read.succeeded());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {4_000, 5_200, 8_000})
+    void aVerySlowResponseDoesNotPreventTheNextSearch(int lastResponseMs) {
+        LockServiceClient client = client(A);
+        fixture.now(client.execute(READ));
+        hangAfterResponse(client, lastResponseMs, 0);
+        Future<Response> read = client.execute(READ);
+        fixture.time.advanceMs(5_200);
+        assertTrue(read.succeeded());
+    }
+
+    /** The handshake takes three round trips, which is longer than the connect timeout. */
+    @ParameterizedTest
+    @ValueSource(ints = {600, 1_000, 1_400, 1_800, 2_200})
+    void aCallUsesASlowConnectionAsSoonAsItOpens(int roundTripMs) {
+        fixture.network.latencyMs(roundTripMs);
+        proxy.openingMs = 3L * roundTripMs;
+        Future<Response> read = client(A).execute(READ);
+        fixture.time.advanceMs(4L * roundTripMs + 50);
+        assertTrue(read.succeeded());
+    }
+
     /** The replica hangs after one more response, and the next {@code unopened} connections do not open. */
     private void hangAfterResponse(LockServiceClient client, int responseMs, int unopened) {
         fixture.network.latencyMs(responseMs);
