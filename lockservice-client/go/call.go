@@ -26,8 +26,8 @@ const (
 	maxAttemptTimeout = 3 * time.Second
 	// After a busy replica has rejected a write, an attempt with less time would only risk that its outcome is unknown.
 	minWriteTime = time.Second
-	// The response to a long poll is due this long after its wait. An idle fleet then opens few connections in vain.
-	pollGrace = 700 * time.Millisecond
+	// A long poll is not late until this long after its wait. An idle fleet then opens few unnecessary connections.
+	latePoll = time.Second
 	// A call that is late or backs off checks this often whether it may be sent again.
 	checkInterval = 100 * time.Millisecond
 )
@@ -269,7 +269,7 @@ func (k *call) send(at *replica, isProbe bool) {
 	a.isWrite, a.isKeepAlive, a.isStale = k.isWrite, k.isKeepAlive, strings.Contains(k.Path, "consistency=stale")
 	a.hold = k.Wait + shorter(time.Duration(k.template.ContentLength)*time.Second/bytesASecond, k.timeout/bodyShare)
 	if k.isPoll && k.Wait > 0 {
-		a.hold += shorter(pollGrace, a.timeout)
+		a.hold += longer(0, shorter(latePoll-k.cell.detector.late(a), a.timeout))
 	}
 	left := k.deadline - since(k.started)
 	if k.at != nil {

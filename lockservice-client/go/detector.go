@@ -123,7 +123,7 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	}
 	grown = shorter(grown, maxReconnect)
 	// Slow responses delay the first new connection, but not until the search has expired.
-	first := shorter(shorter(2*d.responseTime(), d.overdue(a)), maxReconnect/2)
+	first := shorter(shorter(3*d.responseTime(), d.overdue(a)), maxReconnect/2)
 	least := longer(minReconnect*time.Duration(len(order)), first-age)
 	isFirstRound, interval := s.asked[next].IsZero(), shorter(longer(least, grown), d.overdue(a))
 	if isBalanced {
@@ -158,7 +158,7 @@ func (d *failureDetector) responded(a *attempt) {
 	}
 	if took := since(a.started) - a.wait; took >= 0 {
 		// The estimate falls slowly, so that a few fast responses do not make the next usual one late.
-		d.roundTrip.Store(int64(longer(took, (3*d.responseTime()+took)/4)))
+		d.roundTrip.Store(int64(longer(took, (d.responseTime()+took)/2)))
 	} else {
 		// A wait that a change has ended gives only an upper bound. A follower may get no other responses.
 		d.roundTrip.Store(int64(shorter(d.responseTime(), since(a.started))))

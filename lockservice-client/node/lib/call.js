@@ -26,8 +26,8 @@ const MAX_ATTEMPT_TIMEOUT_MS = 3_000;
 /** After a busy replica has rejected a write, an attempt with less time would only risk that its outcome is unknown. */
 const MIN_WRITE_MS = 1_000;
 
-/** The response to a long poll is due this long after its wait. An idle fleet then opens few connections in vain. */
-const POLL_GRACE_MS = 700;
+/** A long poll is not late until this long after its wait. An idle fleet then opens few unnecessary connections. */
+const LATE_POLL_MS = 1_000;
 
 /** A call that is late or backs off checks this often whether it may be sent again. */
 const CHECK_MS = 100;
@@ -199,14 +199,15 @@ class Call {
         // The caller of a poll needs a response at once now.
         if (this.#options.isPoll && this.#open.length > 0) this.#options.waitMs = 0;
         const { waitMs, timeoutMs, isPoll, isKeepAlive = false, ack, at } = this.#options;
-        const graceMs = isPoll && waitMs > 0 ? Math.min(POLL_GRACE_MS, this.#attemptTimeoutMs) : 0;
-        const holdMs = waitMs + graceMs + Math.min(this.#request.body.length / BYTES_A_MS, timeoutMs / BODY_SHARE);
+        const holdMs = waitMs + Math.min(this.#request.body.length / BYTES_A_MS, timeoutMs / BODY_SHARE);
         const isStale = this.#request.path.includes('consistency=stale');
         const attempt = new Attempt(replica, isProbe);
         Object.assign(attempt, { waitMs, holdMs, timeoutMs: this.#attemptTimeoutMs, isKeepAlive, isStale });
         attempt.isWrite = this.#isWrite;
         attempt.priority = isKeepAlive ? 2 : Number(!this.#isWrite);
-        this.#dueMs = this.#nowMs() + holdMs + this.#cell.detector.lateMs(attempt);
+        const lateMs = this.#cell.detector.lateMs(attempt);
+        if (isPoll && waitMs > 0) attempt.holdMs += Math.max(0, Math.min(LATE_POLL_MS - lateMs, attempt.timeoutMs));
+        this.#dueMs = this.#nowMs() + attempt.holdMs + lateMs;
         [this.#asks, this.#retry] = [!at, undefined];
         this.#askedInRound.add(replica);
         const what = { ...this.#request, headers: { ...this.#request.headers } };

@@ -108,7 +108,7 @@ class FailureDetector {
         const ageMs = search.connectedMs - search.startMs;
         const grownMs = Math.min(ageMs / (late.isKeepAlive ? KEEP_ALIVE_URGENCY : 1), MAX_RECONNECT_MS);
         // Slow responses delay the first new connection, but not until the search has expired.
-        const firstMs = Math.min(2 * this.roundTripMs, overdueMs, MAX_RECONNECT_MS / 2);
+        const firstMs = Math.min(3 * this.roundTripMs, overdueMs, MAX_RECONNECT_MS / 2);
         const minMs = Math.max(MIN_RECONNECT_MS * order.length, firstMs - ageMs);
         let intervalMs = unasked ? this.lateMs(late) : Math.min(Math.max(minMs, grownMs), overdueMs);
         if (this.isHttpAtProxy(late))
@@ -137,7 +137,7 @@ class FailureDetector {
         const tookMs = elapsed() - waitMs;
         if (attempt.isWrite) this.#writeRetries = 0;
         // The estimate falls slowly, so that a few fast responses do not make the next usual one late.
-        if (tookMs >= 0) this.roundTripMs = Math.max(tookMs, (3 * this.roundTripMs + tookMs) / 4);
+        if (tookMs >= 0) this.roundTripMs = Math.max(tookMs, (this.roundTripMs + tookMs) / 2);
         // A wait that a change has ended gives only an upper bound. A follower may get no other responses.
         else this.roundTripMs = Math.min(this.roundTripMs, elapsed());
         const overtaken = new Set();

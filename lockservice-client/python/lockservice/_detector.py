@@ -96,7 +96,7 @@ class FailureDetector:
         age = search.connected - search.started
         grown = min(age / (_KEEP_ALIVE_URGENCY if late.is_keep_alive else 1), _MAX_RECONNECT_SECONDS)
         # Slow responses delay the first new connection, but not until the search has expired.
-        first = min(2 * self.round_trip, overdue, _MAX_RECONNECT_SECONDS / 2)
+        first = min(3 * self.round_trip, overdue, _MAX_RECONNECT_SECONDS / 2)
         least = max(MIN_RECONNECT_SECONDS * len(order), first - age)
         interval = self.late(late) if is_first_round else min(max(least, grown), overdue)
         if late.is_by_http and replica.address not in listed:
@@ -122,7 +122,7 @@ class FailureDetector:
             self._write_retries = 0
         if (took := elapsed - attempt.wait) >= 0:
             # The estimate falls slowly, so that a few fast responses do not make the next usual one late.
-            self.round_trip = max(took, (3 * self.round_trip + took) / 4)
+            self.round_trip = max(took, (self.round_trip + took) / 2)
         else:
             # A wait that a change has ended gives only an upper bound. A follower may get no other responses.
             self.round_trip = min(self.round_trip, elapsed)

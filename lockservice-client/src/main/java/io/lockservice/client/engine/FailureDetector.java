@@ -127,7 +127,7 @@ final class FailureDetector {
         // The interval grows with the age of the search, so that a fleet does not overload a slow cell.
         long grownMs = Math.min(connectedMs / (late.isKeepAlive() ? KEEP_ALIVE_URGENCY : 1), MAX_RECONNECT_MS);
         // Slow responses delay the first new connection, but not until the search has expired.
-        long firstMs = Math.min(Math.min(slowMs(), overdueMs(late)), MAX_RECONNECT_MS / 2);
+        long firstMs = Math.min(Math.min(3 * roundTripMs, overdueMs(late)), MAX_RECONNECT_MS / 2);
         long minMs = Math.max(MIN_RECONNECT_MS * endpoints.size(), firstMs - connectedMs);
         long intervalMs = isFirstRound ? lateMs(late) : Math.min(Math.max(minMs, grownMs), overdueMs(late));
         if (withoutChannel.containsKey(late.address) && !failover.members().contains(late.address)) {
@@ -161,7 +161,7 @@ final class FailureDetector {
         writeRetries = attempt.isWrite() ? 0 : writeRetries;
         long tookMs = attempt.tookMs();
         // The estimate falls slowly, so that a few fast responses do not make the next usual one late.
-        roundTripMs = tookMs < 0 ? roundTripMs : Math.max(tookMs, (3 * roundTripMs + tookMs) / 4);
+        roundTripMs = tookMs < 0 ? roundTripMs : Math.max(tookMs, (roundTripMs + tookMs) / 2);
         Address address = attempt.address;
         Map<Address, Long> left = new HashMap<>(suspects);
         left.values().removeIf(sentNanos -> attempt.sentNanos - sentNanos <= 0);

@@ -79,11 +79,18 @@ final class OneAddressTest {
         Session session = fixture.session(client);
         assertHolds(session, 6_000);
         hangAfterResponse(client, lastResponseMs, unopened);
-        for (int ms = 0; ms < 20_000; ms += 50) {
-            fixture.time.advanceMs(50);
-            assertThat(session.remainingMs()).isGreaterThan(1_000);
-        }
+        assertLockIsKept(session);
         assertEquals(1, proxy.open);
+    }
+
+    @Test
+    void aFewFastKeepAlivesMakeUpForASlowResponse() {
+        LockServiceClient client = client(A);
+        Session session = fixture.session(client);
+        respondOnceAfter(client, 1_500);
+        assertHolds(session, 12_000);
+        hangAfterResponse(client, 1, 6);
+        assertLockIsKept(session);
     }
 
     @ParameterizedTest
@@ -121,15 +128,27 @@ final class OneAddressTest {
 
     /** The replica hangs after one more response, and the next {@code unopened} connections do not open. */
     private void hangAfterResponse(LockServiceClient client, int responseMs, int unopened) {
+        respondOnceAfter(client, responseMs);
+        fixture.network.replica(A, ReplicaMode.SILENT);
+        proxy.turns.clear();
+        proxy.turns.addAll(Collections.nCopies(unopened, UNREACHABLE));
+        proxy.turns.add(B);
+    }
+
+    private void respondOnceAfter(LockServiceClient client, int responseMs) {
         fixture.network.latencyMs(responseMs);
         client.execute(READ);
         fixture.time.advanceMs(5);
         fixture.network.latencyMs(1);
         fixture.time.advanceMs(responseMs);
-        fixture.network.replica(A, ReplicaMode.SILENT);
-        proxy.turns.clear();
-        proxy.turns.addAll(Collections.nCopies(unopened, UNREACHABLE));
-        proxy.turns.add(B);
+    }
+
+    /** By default, a holder gives up its lock when one second of the lease is left. */
+    private void assertLockIsKept(Session session) {
+        for (int ms = 0; ms < 20_000; ms += 50) {
+            fixture.time.advanceMs(50);
+            assertThat(session.remainingMs()).isGreaterThan(1_000);
+        }
     }
 
     @ParameterizedTest
