@@ -167,7 +167,10 @@ final class HandshakeQueueTest {
     /** Gives the loop enough iterations for the whole crowd. */
     private int stepsSoFar() throws Exception {
         for (int i = 0; i < 100; i++) {
-            loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS).get();
+            // Only a task that the loop schedules itself must wait for the next iteration.
+            loop.submit(() -> loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS))
+                    .get()
+                    .get();
         }
         return done.size();
     }
