@@ -168,9 +168,11 @@ final class HandshakeQueueTest {
     private int stepsSoFar() throws Exception {
         for (int i = 0; i < 100; i++) {
             // Only a task that the loop schedules itself must wait for the next iteration.
-            loop.submit(() -> loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS))
-                    .get()
-                    .get();
+            Semaphore iterated = new Semaphore(0);
+            loop.execute(() -> {
+                var unused = loop.schedule(() -> iterated.release(), 0, TimeUnit.NANOSECONDS);
+            });
+            iterated.acquire();
         }
         return done.size();
     }
