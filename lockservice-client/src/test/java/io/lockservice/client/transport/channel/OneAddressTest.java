@@ -94,24 +94,21 @@ final class OneAddressTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 450, 700, 1_500})
-    void aCallGetsPastAConnectionThatDoesNotOpen(int lastResponseMs) {
+    @CsvSource({
+        "1, 1, 9000",
+        "450, 1, 9000",
+        "700, 1, 9000",
+        "1500, 1, 9000",
+        "4000, 0, 5200",
+        "5200, 0, 5200",
+        "8000, 0, 5200"
+    })
+    void aCallGetsPastAHungReplicaAfterAnyResponseTime(int lastResponseMs, int unopened, int withinMs) {
         LockServiceClient client = client(A);
         fixture.now(client.execute(READ));
-        hangAfterResponse(client, lastResponseMs, 1);
+        hangAfterResponse(client, lastResponseMs, unopened);
         Future<Response> read = client.execute(READ);
-        fixture.time.advanceMs(9_000);
-        assertTrue(read.succeeded());
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {4_000, 5_200, 8_000})
-    void aVerySlowResponseDoesNotPreventTheNextSearch(int lastResponseMs) {
-        LockServiceClient client = client(A);
-        fixture.now(client.execute(READ));
-        hangAfterResponse(client, lastResponseMs, 0);
-        Future<Response> read = client.execute(READ);
-        fixture.time.advanceMs(5_200);
+        fixture.time.advanceMs(withinMs);
         assertTrue(read.succeeded());
     }
 
@@ -145,10 +142,7 @@ final class OneAddressTest {
 
     /** By default, a holder gives up its lock when one second of the lease is left. */
     private void assertLockIsKept(Session session) {
-        for (int ms = 0; ms < 20_000; ms += 50) {
-            fixture.time.advanceMs(50);
-            assertThat(session.remainingMs()).isGreaterThan(1_000);
-        }
+        assertHolds(session, 20_000, 1_000);
     }
 
     @ParameterizedTest
@@ -294,9 +288,13 @@ final class OneAddressTest {
     }
 
     private void assertHolds(Session session, long forMs) {
+        assertHolds(session, forMs, ClientFixture.STOP_MARGIN_MS);
+    }
+
+    private void assertHolds(Session session, long forMs, long marginMs) {
         for (int ms = 0; ms < forMs; ms += 50) {
             fixture.time.advanceMs(50);
-            assertThat(session.remainingMs()).isGreaterThan(ClientFixture.STOP_MARGIN_MS);
+            assertThat(session.remainingMs()).isGreaterThan(marginMs);
         }
     }
 
