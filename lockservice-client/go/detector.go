@@ -12,13 +12,11 @@ const (
 	// For each address of the client. The fewer addresses it has, the more likely several replicas are behind one.
 	minReconnect = 500 * time.Millisecond
 	maxReconnect = 10 * time.Second
-	// For a keep-alive, the interval between new connections is the age of the search divided by this number.
-	keepAliveUrgency = 3
+	// For an urgent probe, the interval between new connections is the sum of the previous intervals divided by this.
+	urgency     = 4
+	slowConnect = time.Second
 	// Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
 	maxHTTPProbe = time.Second
-	// Writes may all be waiting for a disk. So after this many retries without a response to any write, they are no
-	// longer retried early.
-	maxWriteRetries = 8
 )
 
 // A failureDetector decides for all calls of a client whether a connection is dead or only slow. While calls are late
@@ -27,19 +25,22 @@ const (
 type failureDetector struct {
 	cell *cell
 	// roundTrip is the recent response time.
-	roundTrip    atomic.Int64
-	writeRetries atomic.Int64
+	roundTrip atomic.Int64
 
 	mutex sync.Mutex
 	// suspects have not responded since an attempt there was late or failed. The value is the start of that attempt.
 	suspects map[*replica]time.Time
 	search   *replicaSearch
+	// servedWrite is the start of the latest write that has a response.
+	servedWrite, repeatedWrite time.Time
 }
 
 // A replicaSearch probes each address once, and then goes around at growing intervals, on new connections.
 type replicaSearch struct {
-	priority                   int
-	started, probed, connected time.Time
+	priority          int
+	probed, connected time.Time
+	// searched is the sum of the intervals between new connections.
+	searched time.Duration
 	// asked has the last probe at each address.
 	asked, firstReconnect map[*replica]time.Time
 }
@@ -55,7 +56,7 @@ func (d *failureDetector) late(a *attempt) time.Duration {
 // overdue lets keep-alives overlap on a slow link, so that the lease is renewed more often than once in a round trip.
 func (d *failureDetector) overdue(a *attempt) time.Duration {
 	if a.isKeepAlive {
-		return shorter(longer(a.timeout, 2*d.responseTime()), 2*a.timeout)
+		return shorter(longer(a.timeout, 2*d.responseTime()), a.timeout*5/2)
 	}
 	return longer(a.timeout, 2*d.responseTime())
 }
@@ -66,16 +67,25 @@ func (d *failureDetector) repeat(latest *attempt, open int) time.Duration {
 	if !latest.isKeepAlive {
 		usual <<= open - 1
 	}
-	if latest.isOvertakenAtProxy() && (!latest.isWrite || d.writeRetries.Load() < maxWriteRetries) {
+	if latest.isOvertakenAtProxy() {
 		return shorter(usual, longer(late, 4*d.responseTime())*time.Duration(open))
 	}
 	return usual
 }
 
-func (d *failureDetector) repeated(overdue *attempt) {
-	if overdue.isWrite {
-		d.writeRetries.Add(1)
+// admitsRepeat repeats only one write at a time until a later write has received its response, because all writes may
+// be waiting for a disk.
+func (d *failureDetector) admitsRepeat(overdue *attempt) bool {
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	if !overdue.isWrite || d.servedWrite.After(overdue.started) {
+		return true
 	}
+	isDue := since(d.repeatedWrite) >= d.late(overdue)
+	if isDue {
+		d.repeatedWrite = time.Now()
+	}
+	return isDue
 }
 
 // suspect makes the client leave the address of this attempt if a later attempt on another connection succeeds first.
@@ -100,7 +110,7 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	now, s := time.Now(), d.search
 	if s == nil || since(s.probed) > maxReconnect {
 		start := now.Add(-waited)
-		s = &replicaSearch{a.priority(), start, start, start, map[*replica]time.Time{}, map[*replica]time.Time{}}
+		s = &replicaSearch{a.priority(), start, start, 0, map[*replica]time.Time{}, map[*replica]time.Time{}}
 		d.search = s
 	}
 	if a.priority() > s.priority {
@@ -115,22 +125,20 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 			next = each
 		}
 	}
-	// The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
-	age := s.connected.Sub(s.started)
-	grown := age
-	if a.isKeepAlive {
-		grown /= keepAliveUrgency
+	// The interval grows, so that a fleet does not keep a slow cell busy with handshakes.
+	least, grown := minReconnect*time.Duration(len(order)), s.searched
+	if a.isUrgent() {
+		grown /= urgency
 	}
-	grown = shorter(grown, maxReconnect)
-	// Slow responses delay the first new connection, but not until the search has expired.
-	first := shorter(shorter(3*d.responseTime(), d.overdue(a)), maxReconnect/2)
-	least := longer(minReconnect*time.Duration(len(order)), first-age)
-	isFirstRound, interval := s.asked[next].IsZero(), shorter(longer(least, grown), d.overdue(a))
+	grown = longer(least, shorter(grown, maxReconnect))
+	reconnect := grown
+	if s.searched == 0 {
+		reconnect = longer(least, d.firstReconnect(a))
+	}
+	isFirstRound, interval := s.asked[next].IsZero(), shorter(reconnect, d.overdue(a))
 	if isBalanced {
 		interval = shorter(interval, longer(maxHTTPProbe, 2*d.responseTime()))
 	}
-	// A probe opens a new connection if waiting for the next probe would exceed the interval between new connections.
-	reconnect := longer(least, grown-interval)
 	if s.priority != a.priority() {
 		interval = d.overdue(a)
 	} else if isFirstRound {
@@ -142,7 +150,7 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	if s.probed, s.asked[next] = now, now; isFirstRound {
 		s.connected = now
 	} else if now.Sub(s.connected) >= reconnect {
-		if s.connected = now; s.firstReconnect[next].IsZero() {
+		if s.connected, s.searched = now, s.searched+grown; s.firstReconnect[next].IsZero() {
 			s.firstReconnect[next] = now
 		}
 		// A second handshake beside a slow one helps only if it may reach another replica.
@@ -151,11 +159,23 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	return next
 }
 
+// firstReconnect is delayed by slow responses, but not until the search has expired. A keep-alive waits longer, to
+// protect the cell from idle fleets.
+func (d *failureDetector) firstReconnect(a *attempt) time.Duration {
+	usual := d.responseTime() * 5 / 2
+	if a.isKeepAlive {
+		usual = longer(usual, late+minReconnect)
+	}
+	return shorter(shorter(usual, d.overdue(a)), maxReconnect/2)
+}
+
 // responded takes note of a final response, and leaves the replicas that this attempt has overtaken.
 func (d *failureDetector) responded(a *attempt) {
-	if a.isWrite {
-		d.writeRetries.Store(0)
+	d.mutex.Lock()
+	if a.isWrite && a.started.After(d.servedWrite) {
+		d.servedWrite = a.started
 	}
+	d.mutex.Unlock()
 	if took := since(a.started) - a.wait; took >= 0 {
 		// The estimate falls slowly, so that a few fast responses do not make the next usual one late.
 		d.roundTrip.Store(int64(longer(took, (d.responseTime()+took)/2)))

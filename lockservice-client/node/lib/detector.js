@@ -13,14 +13,12 @@ const LATE_MS = 300;
 const MIN_RECONNECT_MS = 500;
 const MAX_RECONNECT_MS = 10_000;
 
-/** For a keep-alive, the interval between new connections is the age of the search divided by this number. */
-const KEEP_ALIVE_URGENCY = 3;
+/** For an urgent probe, the interval between new connections is the sum of the previous intervals divided by this number. */
+const URGENCY = 4;
+const SLOW_CONNECT_MS = 1_000;
 
 /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
 const MAX_HTTP_PROBE_MS = 1_000;
-
-/** Writes may all be waiting for a disk. So after this many retries without a response to any write, they are no longer retried early. */
-const MAX_WRITE_RETRIES = 8;
 
 /** Probes each address once, and then goes around at growing intervals, on new connections. */
 class Search {
@@ -28,11 +26,13 @@ class Search {
     asked = new Set();
     /** @type {Map<Replica, number>} */
     firstReconnectMs = new Map();
+    /** The sum of the intervals between new connections. */
+    searchedMs = 0;
 
     /** @param {number} priority @param {number} startMs */
     constructor(priority, startMs) {
         this.priority = priority;
-        this.startMs = this.probedMs = this.connectedMs = startMs;
+        this.probedMs = this.connectedMs = startMs;
     }
 }
 
@@ -42,7 +42,9 @@ class FailureDetector {
     #suspects = new Map();
     /** @type {Search | undefined} */
     #search;
-    #writeRetries = 0;
+    /** When the latest write that has a response was sent. */
+    #servedWriteMs = -Infinity;
+    #repeatedWriteMs = -Infinity;
     /** The recent response time. */
     roundTripMs = 0;
 
@@ -58,7 +60,7 @@ class FailureDetector {
 
     /** Keep-alives overlap on a slow link, so that the lease is renewed more often than once in a round trip. @param {Attempt} attempt */
     overdueMs({ timeoutMs, isKeepAlive }) {
-        return Math.min(Math.max(timeoutMs, 2 * this.roundTripMs), isKeepAlive ? 2 * timeoutMs : Infinity);
+        return Math.min(Math.max(timeoutMs, 2 * this.roundTripMs), isKeepAlive ? 2.5 * timeoutMs : Infinity);
     }
 
     /** @param {Attempt} attempt */
@@ -74,13 +76,19 @@ class FailureDetector {
     /** When a call with so many open attempts is repeated, if its address responds to other calls. @param {Attempt} latest @param {number} open */
     repeatMs(latest, open) {
         const usualMs = this.overdueMs(latest) * 2 ** (latest.isKeepAlive ? 0 : open - 1);
-        const isEarly = this.isOvertakenAtProxy(latest) && (!latest.isWrite || this.#writeRetries < MAX_WRITE_RETRIES);
-        return isEarly ? Math.min(usualMs, Math.max(LATE_MS, 4 * this.roundTripMs) * open) : usualMs;
+        if (!this.isOvertakenAtProxy(latest)) return usualMs;
+        return Math.min(usualMs, Math.max(LATE_MS, 4 * this.roundTripMs) * open);
     }
 
-    /** @param {Attempt} overdue */
-    repeated(overdue) {
-        if (overdue.isWrite) this.#writeRetries++;
+    /**
+     * Writes may all be waiting for a disk. So only one write at a time is repeated, until a later write has received its response.
+     * @param {Attempt} overdue
+     */
+    admitsRepeat(overdue) {
+        if (!overdue.isWrite || this.#servedWriteMs > overdue.sentMs) return true;
+        const isDue = performance.now() - this.#repeatedWriteMs >= this.lateMs(overdue);
+        if (isDue) this.#repeatedWriteMs = performance.now();
+        return isDue;
     }
 
     /** The client leaves the address of this attempt if a later attempt on another connection succeeds first. @param {Attempt} attempt */
@@ -104,13 +112,13 @@ class FailureDetector {
         if (late.priority > search.priority) [search.priority, search.asked] = [late.priority, new Set()];
         const asked = search.asked.add(late.replica);
         const unasked = order.find((each) => !asked.has(each));
-        // The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
-        const ageMs = search.connectedMs - search.startMs;
-        const grownMs = Math.min(ageMs / (late.isKeepAlive ? KEEP_ALIVE_URGENCY : 1), MAX_RECONNECT_MS);
-        // Slow responses delay the first new connection, but not until the search has expired.
-        const firstMs = Math.min(3 * this.roundTripMs, overdueMs, MAX_RECONNECT_MS / 2);
-        const minMs = Math.max(MIN_RECONNECT_MS * order.length, firstMs - ageMs);
-        let intervalMs = unasked ? this.lateMs(late) : Math.min(Math.max(minMs, grownMs), overdueMs);
+        // A lease may expire. And a connection that does not open probably leads to an unresponsive replica, not to a slow cell.
+        const isUrgent = late.isKeepAlive || (!late.isSent && nowMs - late.sentMs >= SLOW_CONNECT_MS);
+        const minMs = MIN_RECONNECT_MS * order.length;
+        // The interval grows, so that a fleet does not keep a slow cell busy with handshakes.
+        const grownMs = Math.max(minMs, Math.min(search.searchedMs / (isUrgent ? URGENCY : 1), MAX_RECONNECT_MS));
+        const reconnectMs = search.searchedMs > 0 ? grownMs : Math.max(minMs, this.#firstReconnectMs(late));
+        let intervalMs = unasked ? this.lateMs(late) : Math.min(reconnectMs, overdueMs);
         if (this.isHttpAtProxy(late))
             intervalMs = Math.min(intervalMs, Math.max(MAX_HTTP_PROBE_MS, 2 * this.roundTripMs));
         const dueMs = search.probedMs + (search.priority === late.priority ? intervalMs : overdueMs);
@@ -119,9 +127,9 @@ class FailureDetector {
         const next = unasked ?? [...asked].find((each) => order.includes(each)) ?? order[0];
         search.probedMs = nowMs;
         if (unasked) search.connectedMs = nowMs;
-        else if (nowMs + 1 >= search.connectedMs + Math.max(minMs, grownMs - intervalMs)) {
-            // Waiting for the next probe would exceed the interval between new connections.
+        else if (nowMs + 1 >= search.connectedMs + reconnectMs) {
             search.connectedMs = nowMs;
+            search.searchedMs += grownMs;
             if (!search.firstReconnectMs.has(next)) search.firstReconnectMs.set(next, nowMs);
             // A second handshake beside a slow one helps only if it may reach another replica.
             next.reconnect(order.length === 1 || (late.isKeepAlive && !this.#cell.members.lists(next)));
@@ -131,11 +139,21 @@ class FailureDetector {
         return next;
     }
 
+    /**
+     * Slow responses delay the first new connection, but not until the search has expired. A keep-alive waits longer, to protect the
+     * cell from idle fleets.
+     * @param {Attempt} late
+     */
+    #firstReconnectMs(late) {
+        const usualMs = Math.max(2.5 * this.roundTripMs, late.isKeepAlive ? LATE_MS + MIN_RECONNECT_MS : 0);
+        return Math.min(usualMs, this.overdueMs(late), MAX_RECONNECT_MS / 2);
+    }
+
     /** Takes note of a final response, and leaves the replicas that this attempt has overtaken. @param {Attempt} attempt */
     responded(attempt) {
         const { replica, sentMs, elapsed, waitMs, isStale } = attempt;
         const tookMs = elapsed() - waitMs;
-        if (attempt.isWrite) this.#writeRetries = 0;
+        if (attempt.isWrite) this.#servedWriteMs = Math.max(this.#servedWriteMs, sentMs);
         // The estimate falls slowly, so that a few fast responses do not make the next usual one late.
         if (tookMs >= 0) this.roundTripMs = Math.max(tookMs, (this.roundTripMs + tookMs) / 2);
         // A wait that a change has ended gives only an upper bound. A follower may get no other responses.

@@ -19,15 +19,12 @@ from ._settings import Address
 MIN_RECONNECT_SECONDS = 0.5
 _MAX_RECONNECT_SECONDS = 10
 
-# For a keep-alive, the interval between new connections is the age of the search divided by this number.
-_KEEP_ALIVE_URGENCY = 3
+# For an urgent probe, the interval between new connections is the sum of the previous intervals divided by this number.
+_URGENCY = 4
+_SLOW_CONNECT_SECONDS = 1
 
 # Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
 _MAX_HTTP_PROBE_SECONDS = 1
-
-# Writes may all be waiting for a disk. So after this many retries without a response to any write, they are no longer
-# retried early.
-_MAX_WRITE_RETRIES = 8
 
 
 class _Search:
@@ -35,7 +32,9 @@ class _Search:
 
     def __init__(self, priority: int, started: float) -> None:
         self.priority = priority
-        self.started = self.probed = self.connected = started
+        self.probed = self.connected = started
+        # The sum of the intervals between new connections.
+        self.searched = 0.0
         # The last probe at each address, and its first new connection.
         self.asked: dict[Replica, float] = {}
         self.first_reconnect: dict[Replica, float] = {}
@@ -50,24 +49,29 @@ class FailureDetector:
         # The addresses that have not responded since an attempt there was late or failed, and when that was sent.
         self._suspects: dict[Replica, float] = {}
         self._search: _Search | None = None
-        self._write_retries = 0
+        # When the latest write that has a response was sent, and when a write was last repeated.
+        self._served_write = self._repeated_write = -math.inf
 
     def late(self, attempt: Attempt) -> float:
         return min(max(LATE_SECONDS, 2 * self.round_trip), attempt.timeout)
 
     def overdue(self, attempt: Attempt) -> float:
         """Keep-alives overlap on a slow link, so that the lease is renewed more often than once in a round trip."""
-        limit = 2 * attempt.timeout if attempt.is_keep_alive else math.inf
+        limit = 2.5 * attempt.timeout if attempt.is_keep_alive else math.inf
         return min(max(attempt.timeout, 2 * self.round_trip), limit)
 
     def repeat(self, latest: Attempt, open_count: int, is_overtaken_at_proxy: bool) -> float:
         """When a call with so many open attempts is repeated, if its address responds to other calls."""
         usual = self.overdue(latest) * 2.0 ** (0 if latest.is_keep_alive else open_count - 1)
-        is_early = is_overtaken_at_proxy and (not latest.is_write or self._write_retries < _MAX_WRITE_RETRIES)
-        return min(usual, max(LATE_SECONDS, 4 * self.round_trip) * open_count) if is_early else usual
+        return min(usual, max(LATE_SECONDS, 4 * self.round_trip) * open_count) if is_overtaken_at_proxy else usual
 
-    def repeated(self, overdue: Attempt) -> None:
-        self._write_retries += overdue.is_write
+    def admits_repeat(self, overdue: Attempt) -> bool:
+        """Writes may all be waiting for a disk. So only one at a time is repeated, until a later one has a response."""
+        if not overdue.is_write or self._served_write > overdue.sent_at:
+            return True
+        if is_due := time.monotonic() - self._repeated_write >= self.late(overdue):
+            self._repeated_write = time.monotonic()
+        return is_due
 
     def suspect(self, attempt: Attempt, replica: Replica) -> None:
         """The client leaves this replica if a later attempt on another connection succeeds first."""
@@ -92,13 +96,13 @@ class FailureDetector:
         asked.setdefault(replica, late.sent_at)
         chosen = min(order, key=lambda each: asked.get(each, -math.inf))
         is_first_round = chosen not in asked
-        # The interval grows with the age of the search, so that a fleet does not keep a slow cell busy with handshakes.
-        age = search.connected - search.started
-        grown = min(age / (_KEEP_ALIVE_URGENCY if late.is_keep_alive else 1), _MAX_RECONNECT_SECONDS)
-        # Slow responses delay the first new connection, but not until the search has expired.
-        first = min(3 * self.round_trip, overdue, _MAX_RECONNECT_SECONDS / 2)
-        least = max(MIN_RECONNECT_SECONDS * len(order), first - age)
-        interval = self.late(late) if is_first_round else min(max(least, grown), overdue)
+        # A lease may expire. And a connection that does not open probably leads to an unresponsive replica.
+        is_urgent = late.is_keep_alive or (not late.is_sent and now - late.sent_at >= _SLOW_CONNECT_SECONDS)
+        least = MIN_RECONNECT_SECONDS * len(order)
+        # The interval grows, so that a fleet does not keep a slow cell busy with handshakes.
+        grown = max(least, min(search.searched / (_URGENCY if is_urgent else 1), _MAX_RECONNECT_SECONDS))
+        reconnect = grown if search.searched else max(least, self._first_reconnect(late))
+        interval = self.late(late) if is_first_round else min(reconnect, overdue)
         if late.is_by_http and replica.address not in listed:
             interval = min(interval, max(_MAX_HTTP_PROBE_SECONDS, 2 * self.round_trip))
         # The millisecond makes up for rounding.
@@ -107,19 +111,26 @@ class FailureDetector:
         search.probed = asked[chosen] = now
         if is_first_round:
             search.connected = now
-        elif now + 0.001 >= search.connected + max(least, grown - interval):
-            # Waiting for the next probe would exceed the interval between new connections.
-            search.connected = now
+        elif now + 0.001 >= search.connected + reconnect:
+            search.connected, search.searched = now, search.searched + grown
             search.first_reconnect.setdefault(chosen, now)
             # A second handshake beside a slow one helps only if it may reach another replica.
             chosen.reconnect(len(order) == 1 or (late.is_keep_alive and chosen.address not in listed))
         return chosen
 
+    def _first_reconnect(self, late: Attempt) -> float:
+        """Slow responses delay the first new connection, but not until the search has expired.
+
+        A keep-alive waits longer, to protect the cell from idle fleets.
+        """
+        usual = max(2.5 * self.round_trip, LATE_SECONDS + MIN_RECONNECT_SECONDS if late.is_keep_alive else 0)
+        return min(usual, self.overdue(late), _MAX_RECONNECT_SECONDS / 2)
+
     def responded(self, attempt: Attempt, replica: Replica) -> set[Replica]:
         """Takes note of a final response. Returns the replicas that this attempt has overtaken."""
         elapsed, search, overtaken = attempt.started.elapsed(), self._search, set()
         if attempt.is_write:
-            self._write_retries = 0
+            self._served_write = max(self._served_write, attempt.sent_at)
         if (took := elapsed - attempt.wait) >= 0:
             # The estimate falls slowly, so that a few fast responses do not make the next usual one late.
             self.round_trip = max(took, (self.round_trip + took) / 2)

@@ -30,6 +30,7 @@ final class Attempt {
     private final Operation operation;
     private final Promise<Void> end = Promise.promise();
     private volatile long dueNanos;
+    private volatile boolean isConnecting;
 
     Attempt(Failover failover, Operation operation, Address address) {
         this.loop = failover.loop();
@@ -52,6 +53,10 @@ final class Attempt {
         return isKeepAlive() ? 2 : isWrite() ? 0 : 1;
     }
 
+    boolean isConnecting() {
+        return isConnecting;
+    }
+
     boolean isWrite() {
         return operation.isWrite() && !isKeepAlive();
     }
@@ -70,7 +75,7 @@ final class Attempt {
     }
 
     Push push(Consumer<Response> interim) {
-        return new Push(interim, end.future(), () -> dueNanos = loop.nanoTime());
+        return new Push(interim, end.future(), () -> dueNanos = loop.nanoTime(), value -> isConnecting = value);
     }
 
     /** How long the response took beyond the wait at the cell; negative if it came sooner. */

@@ -331,7 +331,7 @@ public final class Attempts {
         open.add(attempt);
         pauseEndNanos = attempt.sentNanos;
         latest = attempt;
-        after(detector.lateMs(attempt) - attempt.delayMs(), () -> check(attempt));
+        after((open.size() == 1 ? detector.lateMs(attempt) : CHECK_MS) - attempt.delayMs(), () -> check(attempt));
         // A slow cell may need longer to reach its leader in each round. Any response to a keep-alive renews the lease.
         long cellMs = attempt.isKeepAlive() ? Long.MAX_VALUE : attempt.timeoutMs << Math.min(MAX_DOUBLINGS, rounds);
         // The transport gives up a moment sooner, because only it knows whether the call was sent.
@@ -365,16 +365,17 @@ public final class Attempts {
         }
         long lateMs = detector.lateMs(attempt);
         long overdueMs = resent == null ? detector.overdueMs(attempt) : detector.repeatMs(attempt, open.size());
+        long waitedMs = open.get(0).delayMs();
+        // A probe that has no connection yet gets no time for its response.
+        long restMs = lateMs - (attempt.isConnecting() && delayMs >= 0 ? waitedMs : delayMs);
         // The longer an operation has waited while others were served, the less a short silence means.
-        boolean isSilent =
-                delayMs >= lateMs && silentMs >= Math.max(lateMs, open.get(0).delayMs() / 2);
+        boolean isSilent = restMs <= 0 && silentMs >= Math.max(lateMs, waitedMs / 2);
         if (leftMs() <= 0 || (resent == null && delayMs >= overdueMs)) {
             timedOut();
-        } else if (delayMs >= overdueMs && silentMs < delayMs) {
-            detector.repeated(attempt);
+        } else if (delayMs >= overdueMs && silentMs < delayMs && detector.admitsRepeat(attempt)) {
             send(nextAddress());
         } else {
-            after(Math.max(lateMs - delayMs, CHECK_MS), () -> check(attempt));
+            after(Math.max(restMs, CHECK_MS), () -> check(attempt));
             Address probed = isSilent && resent != null ? detector.probe(attempt, lateMs) : null;
             if (probed != null) {
                 send(probed);

@@ -21,14 +21,13 @@ final class FailureDetector {
 
     private static final long MAX_RECONNECT_MS = 10_000;
 
-    /** For a keep-alive, the interval between new connections is the age of the search divided by this number. */
-    private static final int KEEP_ALIVE_URGENCY = 3;
+    /** For an urgent probe, the interval between new connections is the sum of the previous intervals divided by this number. */
+    private static final int URGENCY = 4;
+
+    private static final long SLOW_CONNECT_MS = 1_000;
 
     /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
     private static final long MAX_HTTP_PROBE_MS = 1_000;
-
-    /** Writes may all be waiting for a disk. So after this many retries without a response to any write, they are no longer retried early. */
-    private static final int MAX_WRITE_RETRIES = 8;
 
     private final Failover failover;
     private final Map<Address, Long> respondedNanos = new HashMap<>();
@@ -45,12 +44,19 @@ final class FailureDetector {
     /** The addresses whose last response came over plain HTTP, and when its request was sent. */
     private final Map<Address, Long> withoutChannel = new HashMap<>();
 
-    private int writeRetries;
     private int priority;
-    private long startNanos;
-    private long probedMs;
-    private long connectedMs;
+    private long probedNanos;
+    private long connectedNanos;
+
+    /** The sum of the search's intervals between new connections. */
+    private long searchedMs;
+
     private long roundTripMs;
+
+    /** When the latest write that has a response was sent. */
+    private @Nullable Long servedWriteNanos;
+
+    private @Nullable Long repeatedWriteNanos;
 
     FailureDetector(Failover failover) {
         this.failover = failover;
@@ -67,7 +73,7 @@ final class FailureDetector {
 
     /** Keep-alives overlap on a slow link, so that the lease is renewed more often than once in a round trip. */
     long overdueMs(Attempt attempt) {
-        long maxMs = attempt.isKeepAlive() ? 2 * attempt.timeoutMs : Long.MAX_VALUE;
+        long maxMs = attempt.isKeepAlive() ? attempt.timeoutMs * 5 / 2 : Long.MAX_VALUE;
         return Math.min(Math.max(attempt.timeoutMs, slowMs()), maxMs);
     }
 
@@ -82,13 +88,19 @@ final class FailureDetector {
     /** When a call with so many open attempts is repeated, if its address responds to other calls. */
     long repeatMs(Attempt latest, int open) {
         long usualMs = overdueMs(latest) << (latest.isKeepAlive() ? 0 : open - 1);
-        boolean isEarly = isOvertakenAtProxy(latest) && (!latest.isWrite() || writeRetries < MAX_WRITE_RETRIES);
-        return isEarly ? Math.min(usualMs, Math.max(LATE_MS, 2 * slowMs()) * open) : usualMs;
+        return isOvertakenAtProxy(latest) ? Math.min(usualMs, Math.max(LATE_MS, 2 * slowMs()) * open) : usualMs;
     }
 
-    /** The call of this attempt is repeated after {@link #repeatMs}. */
-    void repeated(Attempt overdue) {
-        writeRetries += overdue.isWrite() ? 1 : 0;
+    /** Writes may all be waiting for a disk. So only one write at a time is repeated, until a later write has received its response. */
+    boolean admitsRepeat(Attempt overdue) {
+        if (!overdue.isWrite() || (servedWriteNanos != null && servedWriteNanos - overdue.sentNanos > 0)) {
+            return true;
+        }
+        boolean isDue = repeatedWriteNanos == null || msSince(repeatedWriteNanos) >= lateMs(overdue);
+        if (isDue) {
+            repeatedWriteNanos = failover.loop().elapsedNanos();
+        }
+        return isDue;
     }
 
     /** The time since the last final response from this address. */
@@ -112,9 +124,10 @@ final class FailureDetector {
         }
         suspect(late);
         failover.members().probeAll();
-        if (asked.isEmpty() || msSince(startNanos) - probedMs > MAX_RECONNECT_MS) {
+        long nowNanos = failover.loop().elapsedNanos();
+        if (asked.isEmpty() || msSince(probedNanos) > MAX_RECONNECT_MS) {
             endSearch();
-            startNanos = failover.loop().elapsedNanos() - TimeUnit.MILLISECONDS.toNanos(waitedMs);
+            probedNanos = connectedNanos = nowNanos - TimeUnit.MILLISECONDS.toNanos(waitedMs);
         }
         if (late.priority() > priority) {
             priority = late.priority();
@@ -124,31 +137,42 @@ final class FailureDetector {
         asked.add(late.address);
         asked.retainAll(endpoints.all());
         boolean isFirstRound = endpoints.hasOtherThan(asked);
-        // The interval grows with the age of the search, so that a fleet does not overload a slow cell.
-        long grownMs = Math.min(connectedMs / (late.isKeepAlive() ? KEEP_ALIVE_URGENCY : 1), MAX_RECONNECT_MS);
-        // Slow responses delay the first new connection, but not until the search has expired.
-        long firstMs = Math.min(Math.min(3 * roundTripMs, overdueMs(late)), MAX_RECONNECT_MS / 2);
-        long minMs = Math.max(MIN_RECONNECT_MS * endpoints.size(), firstMs - connectedMs);
-        long intervalMs = isFirstRound ? lateMs(late) : Math.min(Math.max(minMs, grownMs), overdueMs(late));
+        long minMs = MIN_RECONNECT_MS * endpoints.size();
+        // A lease may expire. And a connection that does not open probably leads to an unresponsive replica, not to a
+        // slow cell.
+        boolean isUrgent = late.isKeepAlive() || (late.isConnecting() && msSince(late.sentNanos) >= SLOW_CONNECT_MS);
+        // The interval grows, so that a fleet does not overload a slow cell.
+        long grownMs = Math.min(searchedMs / (isUrgent ? URGENCY : 1), MAX_RECONNECT_MS);
+        long reconnectMs = Math.max(minMs, searchedMs == 0 ? firstReconnectMs(late) : grownMs);
+        long intervalMs = isFirstRound ? lateMs(late) : Math.min(reconnectMs, overdueMs(late));
         if (withoutChannel.containsKey(late.address) && !failover.members().contains(late.address)) {
             intervalMs = Math.min(intervalMs, Math.max(MAX_HTTP_PROBE_MS, slowMs()));
         }
-        if (msSince(startNanos) - probedMs < (priority == late.priority() ? intervalMs : overdueMs(late))) {
+        if (msSince(probedNanos) < (priority == late.priority() ? intervalMs : overdueMs(late))) {
             return null;
         }
-        probedMs = msSince(startNanos);
+        probedNanos = nowNanos;
         Address address =
                 isFirstRound ? endpoints.best(asked) : asked.iterator().next();
         if (!asked.remove(address)) {
-            connectedMs = probedMs;
-        } else if (probedMs - connectedMs >= Math.max(minMs, grownMs - intervalMs)) {
-            // Waiting for the next probe would exceed the interval between new connections.
-            connectedMs = probedMs;
-            reconnectedNanos.putIfAbsent(address, failover.loop().elapsedNanos());
+            connectedNanos = nowNanos;
+        } else if (msSince(connectedNanos) >= reconnectMs) {
+            connectedNanos = nowNanos;
+            searchedMs += Math.max(minMs, grownMs);
+            reconnectedNanos.putIfAbsent(address, nowNanos);
             failover.transport().reopen(address);
         }
         asked.add(address);
         return address;
+    }
+
+    /**
+     * Slow responses delay the first new connection, but not until the search has expired. A keep-alive waits longer, to protect the cell
+     * from idle fleets.
+     */
+    private long firstReconnectMs(Attempt late) {
+        long usualMs = Math.max(roundTripMs * 5 / 2, late.isKeepAlive() ? LATE_MS + MIN_RECONNECT_MS : 0);
+        return Math.min(Math.min(usualMs, overdueMs(late)), MAX_RECONNECT_MS / 2);
     }
 
     /** An attempt has received a final response. A stale read does not show that its replica still reaches a leader. */
@@ -158,7 +182,9 @@ final class FailureDetector {
         } else {
             withoutChannel.put(attempt.address, attempt.sentNanos);
         }
-        writeRetries = attempt.isWrite() ? 0 : writeRetries;
+        if (attempt.isWrite() && (servedWriteNanos == null || attempt.sentNanos - servedWriteNanos > 0)) {
+            servedWriteNanos = attempt.sentNanos;
+        }
         long tookMs = attempt.tookMs();
         // The estimate falls slowly, so that a few fast responses do not make the next usual one late.
         roundTripMs = tookMs < 0 ? roundTripMs : Math.max(tookMs, (roundTripMs + tookMs) / 2);
@@ -188,7 +214,7 @@ final class FailureDetector {
         asked.clear();
         reconnectedNanos.clear();
         priority = 0;
-        probedMs = connectedMs = 0;
+        searchedMs = 0;
     }
 
     private long msSince(long nanos) {

@@ -9,12 +9,13 @@ import java.util.function.Consumer;
  * @param replies gets the interim replies in order. Only a channel has them
  * @param end fails when nobody waits for the call any more. The transport then ends it at the replica
  * @param progress runs on any thread when a part of the answer has arrived
+ * @param connecting is told whether the call is waiting for a channel to open
  *
  * @hidden
  */
-public record Push(Consumer<Response> replies, Future<?> end, Runnable progress) {
+public record Push(Consumer<Response> replies, Future<?> end, Runnable progress, Consumer<Boolean> connecting) {
     /** For a caller that does not follow the progress. */
     public Push(Consumer<Response> replies, Future<?> end) {
-        this(replies, end, () -> {});
+        this(replies, end, () -> {}, isConnecting -> {});
     }
 }

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -124,7 +125,7 @@ final class FailoverOutcomesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"20, 300, 2", "400, 300, 2", "1000, 305, 2"})
+    @CsvSource({"20, 125, 2", "400, 125, 2", "1000, 130, 2"})
     void writesThatWaitForADiskAreRarelyRepeated(int readEveryMs, int maxWrites, int maxConnections) {
         LockServiceClient client = connectedClient(3, 1);
         long endMs = fixture.time.elapsedMs() + 9_000;
@@ -141,5 +142,19 @@ final class FailoverOutcomesTest {
         assertThat(writes).allMatch(Future::succeeded);
         assertThat(fixture.network.calls(HttpMethod.PUT, WRITE.path()).size()).isLessThanOrEqualTo(maxWrites);
         assertThat(proxy.dialled).isLessThanOrEqualTo(maxConnections);
+    }
+
+    @Test
+    void writesThatAReplicaHasLostAreRepeatedOnceALaterWriteSucceeds() {
+        LockServiceClient client = connectedClient(3, 1);
+        fixture.network.latencyMs(60_000);
+        List<Future<Response>> writes = start(client, 100, WRITE);
+        run(STEP_MS);
+        fixture.network.latencyMs(1);
+        for (int ms = 0; ms < 3_200; ms += 20) {
+            client.execute(READ);
+            run(20);
+        }
+        assertThat(writes).allMatch(Future::succeeded);
     }
 }

@@ -73,7 +73,7 @@ final class OneAddressTest {
 
     /** A slow response makes the client more patient than the time that a call waits for a connection. */
     @ParameterizedTest
-    @CsvSource({"1, 6", "300, 5", "450, 4", "700, 3", "1500, 2"})
+    @CsvSource({"1, 7", "450, 6", "700, 5", "1000, 5", "1500, 4"})
     void aHolderGetsPastConnectionsThatDoNotOpen(int lastResponseMs, int unopened) {
         LockServiceClient client = client(A);
         Session session = fixture.session(client);
@@ -95,10 +95,11 @@ final class OneAddressTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1, 1, 9000",
-        "450, 1, 9000",
-        "700, 1, 9000",
-        "1500, 1, 9000",
+        "1, 3, 3100",
+        "1, 5, 6100",
+        "450, 3, 3800",
+        "1000, 3, 5200",
+        "2000, 3, 7400",
         "4000, 0, 5200",
         "5200, 0, 5200",
         "8000, 0, 5200"
@@ -248,7 +249,7 @@ final class OneAddressTest {
             client.execute(READ);
             fixture.time.advanceMs(20);
         }
-        assertThat(writes).hasSizeLessThanOrEqualTo(218);
+        assertThat(writes).hasSizeLessThanOrEqualTo(130);
     }
 
     @Test
