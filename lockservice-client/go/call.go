@@ -230,19 +230,13 @@ func (k *call) check() {
 			k.cell.own.missed(a.replica.address)
 		}
 	}
-	lateAfter, waited := d.late(latest), k.open[0].delay()
-	rest := lateAfter - delay
-	if !latest.isSent.Load() && delay >= 0 {
-		// A probe that has no connection yet gets no time for its response.
-		rest = lateAfter - waited
-	}
-	switch {
-	case rest > 0:
-		k.due = since(k.started) + rest
+	switch lateAfter := d.late(latest); {
+	case delay < lateAfter:
+		k.due = since(k.started) + lateAfter - delay
 	case delay >= d.repeat(latest, len(k.open)) && silence < delay && d.admitsRepeat(latest):
 		k.send(k.nextReplica(), false)
 	// The longer a call has waited while others were served, the less a short silence means.
-	case silence >= longer(lateAfter, waited/2):
+	case silence >= longer(lateAfter, k.open[0].delay()/2):
 		if latest.wait > 0 {
 			// The search counts from the end of the wait.
 			lateAfter += latest.hold - latest.wait
@@ -294,9 +288,7 @@ func (k *call) send(at *replica, isProbe bool) {
 	serverMs := longer(time.Millisecond, shorter(shorter(left, k.timeout)*3/4, time.Minute)).Milliseconds()
 	request.Header.Set("Lockservice-Timeout-Ms", strconv.FormatInt(serverMs, 10))
 	a.cancel, k.open, k.askedInRound[at], k.retry = cancel, append(k.open, a), true, nil
-	if k.due = since(k.started) + a.hold + checkInterval; len(k.open) == 1 {
-		k.due += k.cell.detector.late(a) - checkInterval
-	}
+	k.due = since(k.started) + a.hold + k.cell.detector.late(a)
 	count.Attempts.Add(1)
 	go func() {
 		a.send(request)

@@ -15,6 +15,8 @@ const (
 	// For an urgent probe, the interval between new connections is the sum of the previous intervals divided by this.
 	urgency     = 4
 	slowConnect = time.Second
+	// A client without a connection may be part of a fleet that is starting, and whose handshakes are queued.
+	coldReconnect = 3 * time.Second
 	// Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
 	maxHTTPProbe = time.Second
 )
@@ -41,6 +43,8 @@ type replicaSearch struct {
 	probed, connected time.Time
 	// searched is the sum of the intervals between new connections.
 	searched time.Duration
+	// isCold is set if the search began without a connection.
+	isCold bool
 	// asked has the last probe at each address.
 	asked, firstReconnect map[*replica]time.Time
 }
@@ -110,7 +114,7 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	now, s := time.Now(), d.search
 	if s == nil || since(s.probed) > maxReconnect {
 		start := now.Add(-waited)
-		s = &replicaSearch{a.priority(), start, start, 0, map[*replica]time.Time{}, map[*replica]time.Time{}}
+		s = &replicaSearch{a.priority(), start, start, 0, !a.isSent.Load(), map[*replica]time.Time{}, map[*replica]time.Time{}}
 		d.search = s
 	}
 	if a.priority() > s.priority {
@@ -131,6 +135,9 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 		grown /= urgency
 	}
 	grown = longer(least, shorter(grown, maxReconnect))
+	if s.isCold && !a.isSent.Load() && !a.isKeepAlive {
+		grown = longer(grown, coldReconnect)
+	}
 	reconnect := grown
 	if s.searched == 0 {
 		reconnect = longer(least, d.firstReconnect(a))

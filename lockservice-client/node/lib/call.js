@@ -174,14 +174,16 @@ class Call {
         const delayMs = Math.min(...open.map((each) => each.delayMs()));
         const silenceMs = Math.min(...open.map((each) => each.replica.silenceMs()));
         for (const each of open) if (each.delayMs() >= detector.overdueMs(each)) own.missed(each.replica.address);
-        const [lateMs, waitedMs] = [detector.lateMs(latest), open[0].delayMs()];
-        const isOverdue = delayMs >= detector.repeatMs(latest, open.length) && silenceMs < delayMs;
-        // A probe that has no connection yet gets no time for its response.
-        const restMs = lateMs - (latest.isSent || delayMs < 0 ? delayMs : waitedMs);
-        if (restMs > 0) this.#dueMs = this.#nowMs() + restMs;
-        else if (isOverdue && detector.admitsRepeat(latest)) this.#send(this.#nextReplica());
-        // The longer a call has waited while others were served, the less a short silence means.
-        else if (silenceMs >= Math.max(lateMs, waitedMs / 2)) {
+        const lateMs = detector.lateMs(latest);
+        if (delayMs < lateMs) this.#dueMs = this.#nowMs() + lateMs - delayMs;
+        else if (
+            delayMs >= detector.repeatMs(latest, open.length) &&
+            silenceMs < delayMs &&
+            detector.admitsRepeat(latest)
+        ) {
+            this.#send(this.#nextReplica());
+        } else if (silenceMs >= Math.max(lateMs, open[0].delayMs() / 2)) {
+            // The longer a call has waited while others were served, the less a short silence means.
             // The search counts from the end of the wait.
             const probed = detector.probe(latest, lateMs + (latest.waitMs > 0 ? latest.holdMs - latest.waitMs : 0));
             if (probed) this.#send(probed, true);
@@ -209,7 +211,7 @@ class Call {
         attempt.priority = isKeepAlive ? 2 : Number(!this.#isWrite);
         const lateMs = this.#cell.detector.lateMs(attempt);
         if (isPoll && waitMs > 0) attempt.holdMs += Math.max(0, Math.min(LATE_POLL_MS - lateMs, attempt.timeoutMs));
-        this.#dueMs = this.#nowMs() + attempt.holdMs + (this.#open.length > 0 ? CHECK_MS : lateMs);
+        this.#dueMs = this.#nowMs() + attempt.holdMs + lateMs;
         [this.#asks, this.#retry] = [!at, undefined];
         this.#askedInRound.add(replica);
         const what = { ...this.#request, headers: { ...this.#request.headers } };

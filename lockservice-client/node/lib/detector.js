@@ -17,6 +17,9 @@ const MAX_RECONNECT_MS = 10_000;
 const URGENCY = 4;
 const SLOW_CONNECT_MS = 1_000;
 
+/** A client without a connection may be part of a fleet that is starting, and whose handshakes are queued. */
+const COLD_RECONNECT_MS = 3_000;
+
 /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
 const MAX_HTTP_PROBE_MS = 1_000;
 
@@ -29,9 +32,11 @@ class Search {
     /** The sum of the intervals between new connections. */
     searchedMs = 0;
 
-    /** @param {number} priority @param {number} startMs */
-    constructor(priority, startMs) {
+    /** @param {Attempt} late @param {number} startMs */
+    constructor({ priority, isSent }, startMs) {
         this.priority = priority;
+        /** Whether the search began without a connection. */
+        this.isCold = !isSent;
         this.probedMs = this.connectedMs = startMs;
     }
 }
@@ -107,7 +112,7 @@ class FailureDetector {
         const [nowMs, order, overdueMs] = [performance.now(), this.#cell.inOrder(), this.overdueMs(late)];
         let search = this.#search;
         if (!search || nowMs - search.probedMs > MAX_RECONNECT_MS) {
-            search = this.#search = new Search(late.priority, nowMs - waitedMs);
+            search = this.#search = new Search(late, nowMs - waitedMs);
         }
         if (late.priority > search.priority) [search.priority, search.asked] = [late.priority, new Set()];
         const asked = search.asked.add(late.replica);
@@ -116,7 +121,8 @@ class FailureDetector {
         const isUrgent = late.isKeepAlive || (!late.isSent && nowMs - late.sentMs >= SLOW_CONNECT_MS);
         const minMs = MIN_RECONNECT_MS * order.length;
         // The interval grows, so that a fleet does not keep a slow cell busy with handshakes.
-        const grownMs = Math.max(minMs, Math.min(search.searchedMs / (isUrgent ? URGENCY : 1), MAX_RECONNECT_MS));
+        let grownMs = Math.max(minMs, Math.min(search.searchedMs / (isUrgent ? URGENCY : 1), MAX_RECONNECT_MS));
+        if (search.isCold && !late.isSent && !late.isKeepAlive) grownMs = Math.max(grownMs, COLD_RECONNECT_MS);
         const reconnectMs = search.searchedMs > 0 ? grownMs : Math.max(minMs, this.#firstReconnectMs(late));
         let intervalMs = unasked ? this.lateMs(late) : Math.min(reconnectMs, overdueMs);
         if (this.isHttpAtProxy(late))

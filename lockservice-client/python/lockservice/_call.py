@@ -209,17 +209,15 @@ class Call:
         late = self._detector.late(latest)
         overdue = self._detector.repeat(latest, len(self._open), self._replicas.is_overtaken_at_proxy(latest, at))
         self._due = self._now() + min(max(delay / 4, _CHECK_SECONDS), _MAX_CHECK_SECONDS)
-        waited = next(iter(self._open)).delay()
         # The longer a call has waited while others were served, the less a short silence means.
-        is_silent = silence >= max(late, waited / 2)
+        is_silent = silence >= max(late, next(iter(self._open)).delay() / 2)
         # The search counts from the end of the wait.
-        age = late + (latest.hold - latest.wait if latest.wait else 0)
-        # A probe that has no connection yet gets no time for its response.
-        if (rest := late - (delay if latest.is_sent or delay < 0 else waited)) > 0:
-            self._due = self._now() + rest
+        waited = late + (latest.hold - latest.wait if latest.wait else 0)
+        if delay < late:
+            self._due = self._now() + late - delay
         elif delay >= overdue and silence < delay and self._detector.admits_repeat(latest):
             self._send(self._next_replica())
-        elif is_silent and (probed := self._replicas.probe(latest, at, age)):
+        elif is_silent and (probed := self._replicas.probe(latest, at, waited)):
             self._send(probed, is_probe=True)
 
     def _next_replica(self) -> Replica:
@@ -240,7 +238,7 @@ class Call:
         if len(self._open) >= _MAX_OPEN_ATTEMPTS:
             # The oldest attempt is the first to get its response on a slow link.
             self._abandon(list(self._open)[1])
-        self._due = self._now() + attempt.hold + (_CHECK_SECONDS if self._open else self._detector.late(attempt))
+        self._due = self._now() + attempt.hold + self._detector.late(attempt)
         self._asks, self._retry, self._open[attempt] = not self._timing.at, None, replica
         self._asked_in_round.add(replica)
         COUNT["attempts"] += 1

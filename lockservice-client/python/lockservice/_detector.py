@@ -23,6 +23,9 @@ _MAX_RECONNECT_SECONDS = 10
 _URGENCY = 4
 _SLOW_CONNECT_SECONDS = 1
 
+# A client without a connection may be part of a fleet that is starting, and whose handshakes are queued.
+_COLD_RECONNECT_SECONDS = 3
+
 # Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
 _MAX_HTTP_PROBE_SECONDS = 1
 
@@ -30,8 +33,10 @@ _MAX_HTTP_PROBE_SECONDS = 1
 class _Search:
     """Probes each address once, and then goes around at growing intervals, on new connections."""
 
-    def __init__(self, priority: int, started: float) -> None:
-        self.priority = priority
+    def __init__(self, late: Attempt, started: float) -> None:
+        self.priority = late.priority
+        # Whether the search began without a connection.
+        self.is_cold = not late.is_sent
         self.probed = self.connected = started
         # The sum of the intervals between new connections.
         self.searched = 0.0
@@ -89,7 +94,7 @@ class FailureDetector:
         self.suspect(late, replica)
         now, search, overdue = time.monotonic(), self._search, self.overdue(late)
         if not search or now - search.probed > _MAX_RECONNECT_SECONDS:
-            search = self._search = _Search(late.priority, now - waited)
+            search = self._search = _Search(late, now - waited)
         if late.priority > search.priority:
             search.priority, search.asked = late.priority, {}
         asked = search.asked
@@ -101,6 +106,8 @@ class FailureDetector:
         least = MIN_RECONNECT_SECONDS * len(order)
         # The interval grows, so that a fleet does not keep a slow cell busy with handshakes.
         grown = max(least, min(search.searched / (_URGENCY if is_urgent else 1), _MAX_RECONNECT_SECONDS))
+        if search.is_cold and not late.is_sent and not late.is_keep_alive:
+            grown = max(grown, _COLD_RECONNECT_SECONDS)
         reconnect = grown if search.searched else max(least, self._first_reconnect(late))
         interval = self.late(late) if is_first_round else min(reconnect, overdue)
         if late.is_by_http and replica.address not in listed:

@@ -26,11 +26,13 @@ final class Attempt {
     /** The attempt timeout, which begins when the response is due. */
     final long timeoutMs;
 
+    /** Whether the attempt has failed with a connect timeout. Its connection may still open. */
+    boolean isStillConnecting;
+
     private final Loop loop;
     private final Operation operation;
     private final Promise<Void> end = Promise.promise();
     private volatile long dueNanos;
-    private volatile boolean isConnecting;
 
     Attempt(Failover failover, Operation operation, Address address) {
         this.loop = failover.loop();
@@ -53,10 +55,6 @@ final class Attempt {
         return isKeepAlive() ? 2 : isWrite() ? 0 : 1;
     }
 
-    boolean isConnecting() {
-        return isConnecting;
-    }
-
     boolean isWrite() {
         return operation.isWrite() && !isKeepAlive();
     }
@@ -75,7 +73,7 @@ final class Attempt {
     }
 
     Push push(Consumer<Response> interim) {
-        return new Push(interim, end.future(), () -> dueNanos = loop.nanoTime(), value -> isConnecting = value);
+        return new Push(interim, end.future(), () -> dueNanos = loop.nanoTime());
     }
 
     /** How long the response took beyond the wait at the cell; negative if it came sooner. */

@@ -242,7 +242,8 @@ public final class Attempts {
         } else if (!untrusted.isEmpty() && !failover.endpoints().hasOtherThan(untrusted)) {
             // The client is set up wrongly, so waiting does not help.
             after(UNTRUSTED_MS - TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - startNanos), this::giveUp);
-        } else if (isStillConnecting()) {
+        } else if (attempt.isStillConnecting) {
+            // This is silence, and no error to back off from. The call must be waiting when the connection opens.
             retry(attempt);
         } else {
             pause(attempt, attempt.isKeepAlive() ? pauses.cap(pauseMs) : pauseMs, atLeastMs > 0);
@@ -331,7 +332,7 @@ public final class Attempts {
         open.add(attempt);
         pauseEndNanos = attempt.sentNanos;
         latest = attempt;
-        after((open.size() == 1 ? detector.lateMs(attempt) : CHECK_MS) - attempt.delayMs(), () -> check(attempt));
+        after(detector.lateMs(attempt) - attempt.delayMs(), () -> check(attempt));
         // A slow cell may need longer to reach its leader in each round. Any response to a keep-alive renews the lease.
         long cellMs = attempt.isKeepAlive() ? Long.MAX_VALUE : attempt.timeoutMs << Math.min(MAX_DOUBLINGS, rounds);
         // The transport gives up a moment sooner, because only it knows whether the call was sent.
@@ -365,17 +366,15 @@ public final class Attempts {
         }
         long lateMs = detector.lateMs(attempt);
         long overdueMs = resent == null ? detector.overdueMs(attempt) : detector.repeatMs(attempt, open.size());
-        long waitedMs = open.get(0).delayMs();
-        // A probe that has no connection yet gets no time for its response.
-        long restMs = lateMs - (attempt.isConnecting() && delayMs >= 0 ? waitedMs : delayMs);
         // The longer an operation has waited while others were served, the less a short silence means.
-        boolean isSilent = restMs <= 0 && silentMs >= Math.max(lateMs, waitedMs / 2);
+        boolean isSilent =
+                delayMs >= lateMs && silentMs >= Math.max(lateMs, open.get(0).delayMs() / 2);
         if (leftMs() <= 0 || (resent == null && delayMs >= overdueMs)) {
             timedOut();
         } else if (delayMs >= overdueMs && silentMs < delayMs && detector.admitsRepeat(attempt)) {
             send(nextAddress());
         } else {
-            after(Math.max(restMs, CHECK_MS), () -> check(attempt));
+            after(Math.max(lateMs - delayMs, CHECK_MS), () -> check(attempt));
             Address probed = isSilent && resent != null ? detector.probe(attempt, lateMs) : null;
             if (probed != null) {
                 send(probed);
@@ -391,15 +390,10 @@ public final class Attempts {
             return;
         }
         // Behind a proxy, a retry would use the same connection again, even if that has no leader or does not open.
-        boolean needsProbe = (isStillConnecting() || hasFailedWith(ProblemCode.NO_LEADER, ProblemCode.TOO_STALE))
+        boolean needsProbe = (failed.isStillConnecting || hasFailedWith(ProblemCode.NO_LEADER, ProblemCode.TOO_STALE))
                 && !failover.members().contains(failed.address);
         Address probed = needsProbe ? detector.probe(failed, FailureDetector.MIN_RECONNECT_MS) : null;
         send(probed == null ? nextAddress() : probed);
-    }
-
-    /** A connect timeout is silence, and no error to back off from. The call must be waiting when the connection opens. */
-    private boolean isStillConnecting() {
-        return lastFailure instanceof NotSentException && lastFailure.getCause() instanceof TimeoutException;
     }
 
     private boolean hasFailedWith(ProblemCode... codes) {
@@ -579,6 +573,8 @@ public final class Attempts {
             return;
         }
         mayBeDone |= !(failure instanceof NotSentException);
+        attempt.isStillConnecting =
+                failure instanceof NotSentException && failure.getCause() instanceof TimeoutException;
         LibraryException unfit = Libraries.explanationOf(failure);
         if (unfit != null) {
             // No other replica helps.

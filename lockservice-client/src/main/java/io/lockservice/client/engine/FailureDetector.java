@@ -24,8 +24,6 @@ final class FailureDetector {
     /** For an urgent probe, the interval between new connections is the sum of the previous intervals divided by this number. */
     private static final int URGENCY = 4;
 
-    private static final long SLOW_CONNECT_MS = 1_000;
-
     /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
     private static final long MAX_HTTP_PROBE_MS = 1_000;
 
@@ -140,7 +138,7 @@ final class FailureDetector {
         long minMs = MIN_RECONNECT_MS * endpoints.size();
         // A lease may expire. And a connection that does not open probably leads to an unresponsive replica, not to a
         // slow cell.
-        boolean isUrgent = late.isKeepAlive() || (late.isConnecting() && msSince(late.sentNanos) >= SLOW_CONNECT_MS);
+        boolean isUrgent = late.isKeepAlive() || late.isStillConnecting;
         // The interval grows, so that a fleet does not overload a slow cell.
         long grownMs = Math.min(searchedMs / (isUrgent ? URGENCY : 1), MAX_RECONNECT_MS);
         long reconnectMs = Math.max(minMs, searchedMs == 0 ? firstReconnectMs(late) : grownMs);

@@ -9,13 +9,12 @@ import java.util.function.Consumer;
  * @param replies gets the interim replies in order. Only a channel has them
  * @param end fails when nobody waits for the call any more. The transport then ends it at the replica
  * @param progress runs on any thread when a part of the answer has arrived
- * @param connecting is told whether the call is waiting for a channel to open
  *
  * @hidden
  */
-public record Push(Consumer<Response> replies, Future<?> end, Runnable progress, Consumer<Boolean> connecting) {
+public record Push(Consumer<Response> replies, Future<?> end, Runnable progress) {
     /** For a caller that does not follow the progress. */
     public Push(Consumer<Response> replies, Future<?> end) {
-        this(replies, end, () -> {}, isConnecting -> {});
+        this(replies, end, () -> {});
     }
 }

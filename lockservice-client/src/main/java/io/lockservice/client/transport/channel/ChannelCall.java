@@ -49,14 +49,6 @@ final class ChannelCall {
     /** The channel is open. From now on the call waits only for flow control or for its reply. */
     void queued(long nowNanos) {
         queuedNanos = nowNanos;
-        connecting(false);
-    }
-
-    void connecting(boolean isConnecting) {
-        Push push = call.push();
-        if (push != null) {
-            push.connecting().accept(isConnecting);
-        }
     }
 
     long queuedNanos() {

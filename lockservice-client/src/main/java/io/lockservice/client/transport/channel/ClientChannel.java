@@ -95,7 +95,6 @@ final class ClientChannel implements Wire.Listener {
         long id = lastNumber * 2 + (messages.isKeepAlive() ? 1 : 0);
         ChannelCall exchange = new ChannelCall(call, messages, promise, loop.nanoTime());
         exchanges.put(id, exchange);
-        exchange.connecting(outbox == null);
         exchange.timer(loop.later(call.timeoutMs(), () -> givenUp(id, exchange)));
         if (outbox != null) {
             outbox.add(id, exchange);
@@ -390,7 +389,6 @@ final class ClientChannel implements Wire.Listener {
         if (exchange.messages().isBegun()) {
             exchange.promise().fail(cause);
         } else if (otherwise) {
-            exchange.connecting(false);
             owner.otherwise(exchange.rest(loop.nanoTime()), exchange.promise());
         } else {
             exchange.promise().fail(new NotSentException(String.valueOf(cause.getMessage()), cause));

@@ -73,7 +73,7 @@ final class OneAddressTest {
 
     /** A slow response makes the client more patient than the time that a call waits for a connection. */
     @ParameterizedTest
-    @CsvSource({"1, 7", "450, 6", "700, 5", "1000, 5", "1500, 4"})
+    @CsvSource({"1, 7", "300, 6", "450, 4", "700, 3", "1000, 3", "1500, 2"})
     void aHolderGetsPastConnectionsThatDoNotOpen(int lastResponseMs, int unopened) {
         LockServiceClient client = client(A);
         Session session = fixture.session(client);
@@ -97,8 +97,8 @@ final class OneAddressTest {
     @CsvSource({
         "1, 3, 3100",
         "1, 5, 6100",
-        "450, 3, 3800",
-        "1000, 3, 5200",
+        "450, 3, 4200",
+        "1000, 3, 5600",
         "2000, 3, 7400",
         "4000, 0, 5200",
         "5200, 0, 5200",
