@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,6 +70,13 @@ class ConnectionsTest {
     private static Driver.Settings settings(String urls, Duration lease, boolean usesChannel) {
         return new Driver.Settings(
                 lease, PATIENT, Map.of("LOCKSERVICE_CELL", urls, "DRIVER_HTTP", usesChannel ? "" : "1"));
+    }
+
+    private static Driver.Settings withTimeout(String urls, int seconds, boolean usesChannel) {
+        return new Driver.Settings(
+                LONG,
+                Duration.ofSeconds(seconds),
+                settings(urls, LONG, usesChannel).variables());
     }
 
     private static int further(Driver driver) throws Exception {
@@ -249,6 +258,51 @@ class ConnectionsTest {
                 Balancer line = new Balancer("http://127.0.0.1:" + frozen.getLocalPort(), cell.urls()[0]);
                 Driver driver = new Driver(language, language.sources(), settings(line.url(), LONG, true))) {
             assertEquals("error no-such-node", driver.ask("read", name(driver, "file")));
+        }
+    }
+
+    /** The handshakes of a fleet that is starting wait in a queue, and further handshakes would lengthen that queue. */
+    @ParameterizedTest
+    @FieldSource(SMALL)
+    void aClientThatStartsOpensFewConnectionsBesideASlowHandshake(Language language) throws Exception {
+        try (Balancer line = new Balancer(cell.urls()[0]);
+                Driver driver = new Driver(language, language.sources(), withTimeout(line.url(), 3, true))) {
+            line.stallNewConnections();
+            assertEquals("error unavailable", driver.ask("get", "/v1/whoami"));
+            assertTrue(line.accepted() <= 2, () -> line.accepted() + " connections");
+        }
+    }
+
+    /** Each read overtakes the writes, as if a proxy had sent the writes to an unresponsive replica. */
+    @Test
+    void writesThatWaitForADiskAreRepeatedOneAtATime() throws Exception {
+        Map<String, AtomicInteger> writes = new ConcurrentHashMap<>();
+        HttpServer replica = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 200);
+        replica.createContext("/", exchange -> {
+            if (exchange.getRequestMethod().equals("PUT")) {
+                writes.computeIfAbsent(exchange.getRequestURI().getPath(), path -> new AtomicInteger())
+                        .incrementAndGet();
+                return;
+            }
+            try (exchange) {
+                exchange.getResponseHeaders().set("Lockservice-Replica", "1");
+                exchange.sendResponseHeaders(200, 2);
+                exchange.getResponseBody().write("{}".getBytes(UTF_8));
+            }
+        });
+        replica.start();
+        String url = "http://127.0.0.1:" + replica.getAddress().getPort();
+        try (Drivers drivers = new Drivers(Language.SMALL, withTimeout(url, 4, false))) {
+            drivers.each(driver -> {
+                for (int i = 0; i < 25; i++) {
+                    driver.send("write", name(driver, "file"), "text");
+                }
+                driver.askUntil(result -> driver.results("write").size() == 25, "get", "/v1/whoami");
+            });
+            assertEquals(Language.SMALL.size(), writes.size());
+            assertTrue(writes.values().stream().allMatch(each -> each.get() < 50), writes::toString);
+        } finally {
+            replica.stop(0);
         }
     }
 
