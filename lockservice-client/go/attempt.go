@@ -37,12 +37,6 @@ type attempt struct {
 	err      error
 }
 
-// isUrgent says whether the search must hurry. A lease may expire. And a connection that does not open probably leads
-// to an unresponsive replica, not to a slow cell.
-func (a *attempt) isUrgent() bool {
-	return a.isKeepAlive || !a.isSent.Load() && since(a.started) >= slowConnect
-}
-
 // priority says which call the detector prefers as its probe. A write may be waiting for a disk.
 func (a *attempt) priority() int {
 	if a.isKeepAlive {

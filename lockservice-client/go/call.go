@@ -211,7 +211,7 @@ func (k *call) ask() {
 	}
 	if r != nil && r.failed.lacksLeader() && !k.cell.members.lists(r.failed.replica) {
 		// Behind a proxy, only a new connection can lead to another replica.
-		if probed := k.cell.detector.probe(r.failed, minReconnect); probed != nil {
+		if probed := k.cell.detector.probe(r.failed, true); probed != nil {
 			k.send(probed, true)
 			return
 		}
@@ -237,11 +237,7 @@ func (k *call) check() {
 		k.send(k.nextReplica(), false)
 	// The longer a call has waited while others were served, the less a short silence means.
 	case silence >= longer(lateAfter, k.open[0].delay()/2):
-		if latest.wait > 0 {
-			// The search counts from the end of the wait.
-			lateAfter += latest.hold - latest.wait
-		}
-		if probed := d.probe(latest, lateAfter); probed != nil {
+		if probed := d.probe(latest, false); probed != nil {
 			k.send(probed, true)
 		}
 	}

@@ -12,10 +12,10 @@ const (
 	// For each address of the client. The fewer addresses it has, the more likely several replicas are behind one.
 	minReconnect = 500 * time.Millisecond
 	maxReconnect = 10 * time.Second
-	// For an urgent probe, the interval between new connections is the sum of the previous intervals divided by this.
+	// The interval between reconnects doubles. For an urgent probe, it is divided by this number.
 	urgency     = 4
 	slowConnect = time.Second
-	// A client without a connection may be part of a fleet that is starting, and whose handshakes are queued.
+	// A client that has had no response yet may be part of a fleet that is starting, and whose handshakes are queued.
 	coldReconnect = 3 * time.Second
 	// Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
 	maxHTTPProbe = time.Second
@@ -41,10 +41,8 @@ type failureDetector struct {
 type replicaSearch struct {
 	priority          int
 	probed, connected time.Time
-	// searched is the sum of the intervals between new connections.
+	// searched is the sum of the planned intervals between reconnects.
 	searched time.Duration
-	// isCold is set if the search began without a connection.
-	isCold bool
 	// asked has the last probe at each address.
 	asked, firstReconnect map[*replica]time.Time
 }
@@ -77,8 +75,8 @@ func (d *failureDetector) repeat(latest *attempt, open int) time.Duration {
 	return usual
 }
 
-// admitsRepeat repeats only one write at a time until a later write has received its response, because all writes may
-// be waiting for a disk.
+// admitsRepeat limits retries of writes to one per late interval, because all writes may be waiting for a disk. A
+// write is exempt once a later write has received its response.
 func (d *failureDetector) admitsRepeat(overdue *attempt) bool {
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
@@ -101,9 +99,9 @@ func (d *failureDetector) suspect(a *attempt) {
 	}
 }
 
-// probe returns where to send the call of this attempt as the next probe, or nil if no probe is due. A new search
-// counts as waited old. A call with a higher priority takes the search over.
-func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
+// probe returns where to send the call of this attempt as the next probe, or nil if no probe is due. A call with a
+// higher priority takes the search over. hasFailed is set if the replica has responded that it has no leader.
+func (d *failureDetector) probe(a *attempt, hasFailed bool) *replica {
 	if since(a.replica.heard.get()) < d.late(a) {
 		return nil
 	}
@@ -113,8 +111,14 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	defer d.mutex.Unlock()
 	now, s := time.Now(), d.search
 	if s == nil || since(s.probed) > maxReconnect {
-		start := now.Add(-waited)
-		s = &replicaSearch{a.priority(), start, start, 0, !a.isSent.Load(), map[*replica]time.Time{}, map[*replica]time.Time{}}
+		start := now.Add(-d.late(a))
+		if hasFailed {
+			start = now.Add(-minReconnect)
+		} else if a.wait > 0 {
+			// A long poll is late only after an extra delay, which counts toward the first reconnect.
+			start = start.Add(a.wait - a.hold)
+		}
+		s = &replicaSearch{a.priority(), start, start, 0, map[*replica]time.Time{}, map[*replica]time.Time{}}
 		d.search = s
 	}
 	if a.priority() > s.priority {
@@ -131,16 +135,17 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	}
 	// The interval grows, so that a fleet does not keep a slow cell busy with handshakes.
 	least, grown := minReconnect*time.Duration(len(order)), s.searched
-	if a.isUrgent() {
+	isConnecting := !a.isSent.Load()
+	// A keep-alive is urgent because its lease may expire. In the other cases, the cause is probably not a slow cell.
+	if a.isKeepAlive || hasFailed || isConnecting && since(a.started) >= slowConnect {
 		grown /= urgency
 	}
 	grown = longer(least, shorter(grown, maxReconnect))
-	if s.isCold && !a.isSent.Load() && !a.isKeepAlive {
-		grown = longer(grown, coldReconnect)
-	}
 	reconnect := grown
 	if s.searched == 0 {
 		reconnect = longer(least, d.firstReconnect(a))
+	} else if isConnecting && d.responseTime() == 0 {
+		reconnect = longer(grown, coldReconnect)
 	}
 	isFirstRound, interval := s.asked[next].IsZero(), shorter(reconnect, d.overdue(a))
 	if isBalanced {
@@ -166,8 +171,8 @@ func (d *failureDetector) probe(a *attempt, waited time.Duration) *replica {
 	return next
 }
 
-// firstReconnect is delayed by slow responses, but not until the search has expired. A keep-alive waits longer, to
-// protect the cell from idle fleets.
+// firstReconnect is delayed by slow responses, but not so long that the search expires. A keep-alive has a higher
+// minimum, so that idle clients do not all reconnect after a brief pause.
 func (d *failureDetector) firstReconnect(a *attempt) time.Duration {
 	usual := d.responseTime() * 5 / 2
 	if a.isKeepAlive {

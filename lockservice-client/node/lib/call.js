@@ -4,7 +4,6 @@
 const { randomUUID } = require('node:crypto');
 const { Attempt } = require('./attempt.js');
 const { pause, stopwatch } = require('./clock.js');
-const { MIN_RECONNECT_MS } = require('./detector.js');
 const { LockServiceError, OutcomeUnknownError, hasCode, unavailable } = require('./errors.js');
 
 /** @typedef {import('./index.d.ts').Reply} Reply */
@@ -163,7 +162,7 @@ class Call {
         }
         // Behind a proxy, only a new connection can lead to another replica.
         const needsProbe = ['no-leader', 'too-stale'].includes(failed.code) && !members.lists(failed.replica);
-        const probed = needsProbe ? detector.probe(failed, MIN_RECONNECT_MS) : undefined;
+        const probed = needsProbe ? detector.probe(failed, true) : undefined;
         this.#send(probed ?? this.#nextReplica(), probed !== undefined);
     }
 
@@ -184,8 +183,7 @@ class Call {
             this.#send(this.#nextReplica());
         } else if (silenceMs >= Math.max(lateMs, open[0].delayMs() / 2)) {
             // The longer a call has waited while others were served, the less a short silence means.
-            // The search counts from the end of the wait.
-            const probed = detector.probe(latest, lateMs + (latest.waitMs > 0 ? latest.holdMs - latest.waitMs : 0));
+            const probed = detector.probe(latest, false);
             if (probed) this.#send(probed, true);
         }
     }

@@ -13,11 +13,11 @@ const LATE_MS = 300;
 const MIN_RECONNECT_MS = 500;
 const MAX_RECONNECT_MS = 10_000;
 
-/** For an urgent probe, the interval between new connections is the sum of the previous intervals divided by this number. */
+/** The interval between reconnects doubles. For an urgent probe, it is divided by this number. */
 const URGENCY = 4;
 const SLOW_CONNECT_MS = 1_000;
 
-/** A client without a connection may be part of a fleet that is starting, and whose handshakes are queued. */
+/** A client that has had no response yet may be part of a fleet that is starting, and whose handshakes are queued. */
 const COLD_RECONNECT_MS = 3_000;
 
 /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
@@ -29,14 +29,12 @@ class Search {
     asked = new Set();
     /** @type {Map<Replica, number>} */
     firstReconnectMs = new Map();
-    /** The sum of the intervals between new connections. */
+    /** The sum of the planned intervals between reconnects. */
     searchedMs = 0;
 
-    /** @param {Attempt} late @param {number} startMs */
-    constructor({ priority, isSent }, startMs) {
+    /** @param {number} priority @param {number} startMs */
+    constructor(priority, startMs) {
         this.priority = priority;
-        /** Whether the search began without a connection. */
-        this.isCold = !isSent;
         this.probedMs = this.connectedMs = startMs;
     }
 }
@@ -86,7 +84,8 @@ class FailureDetector {
     }
 
     /**
-     * Writes may all be waiting for a disk. So only one write at a time is repeated, until a later write has received its response.
+     * Limits retries of writes to one per late interval, because all writes may be waiting for a disk. A write is exempt once a
+     * later write has received its response.
      * @param {Attempt} overdue
      */
     admitsRepeat(overdue) {
@@ -102,28 +101,30 @@ class FailureDetector {
     }
 
     /**
-     * Returns where to send the call of this attempt as the next probe, if a probe is due. A new search counts as `waitedMs` old.
+     * Returns where to send the call of this attempt as the next probe, if a probe is due.
      * A call with a higher priority takes the search over.
-     * @param {Attempt} late @param {number} waitedMs
+     * @param {Attempt} late @param {boolean} hasFailed whether the replica has responded that it has no leader
      */
-    probe(late, waitedMs) {
+    probe(late, hasFailed) {
         if (late.replica.silenceMs() < this.lateMs(late)) return undefined;
         this.suspect(late);
         const [nowMs, order, overdueMs] = [performance.now(), this.#cell.inOrder(), this.overdueMs(late)];
         let search = this.#search;
         if (!search || nowMs - search.probedMs > MAX_RECONNECT_MS) {
-            search = this.#search = new Search(late, nowMs - waitedMs);
+            // A long poll is late only after an extra delay, which counts toward the first reconnect.
+            const waitedMs = this.lateMs(late) + (late.waitMs > 0 ? late.holdMs - late.waitMs : 0);
+            search = this.#search = new Search(late.priority, nowMs - (hasFailed ? MIN_RECONNECT_MS : waitedMs));
         }
         if (late.priority > search.priority) [search.priority, search.asked] = [late.priority, new Set()];
         const asked = search.asked.add(late.replica);
         const unasked = order.find((each) => !asked.has(each));
-        // A lease may expire. And a connection that does not open probably leads to an unresponsive replica, not to a slow cell.
-        const isUrgent = late.isKeepAlive || (!late.isSent && nowMs - late.sentMs >= SLOW_CONNECT_MS);
+        // A keep-alive is urgent because its lease may expire. In the other cases, the cause is probably not a slow cell.
+        const isUrgent = late.isKeepAlive || hasFailed || (!late.isSent && nowMs - late.sentMs >= SLOW_CONNECT_MS);
         const minMs = MIN_RECONNECT_MS * order.length;
         // The interval grows, so that a fleet does not keep a slow cell busy with handshakes.
-        let grownMs = Math.max(minMs, Math.min(search.searchedMs / (isUrgent ? URGENCY : 1), MAX_RECONNECT_MS));
-        if (search.isCold && !late.isSent && !late.isKeepAlive) grownMs = Math.max(grownMs, COLD_RECONNECT_MS);
-        const reconnectMs = search.searchedMs > 0 ? grownMs : Math.max(minMs, this.#firstReconnectMs(late));
+        const grownMs = Math.max(minMs, Math.min(search.searchedMs / (isUrgent ? URGENCY : 1), MAX_RECONNECT_MS));
+        const nextMs = late.isSent || this.roundTripMs > 0 ? grownMs : Math.max(grownMs, COLD_RECONNECT_MS);
+        const reconnectMs = search.searchedMs > 0 ? nextMs : Math.max(minMs, this.#firstReconnectMs(late));
         let intervalMs = unasked ? this.lateMs(late) : Math.min(reconnectMs, overdueMs);
         if (this.isHttpAtProxy(late))
             intervalMs = Math.min(intervalMs, Math.max(MAX_HTTP_PROBE_MS, 2 * this.roundTripMs));
@@ -146,8 +147,8 @@ class FailureDetector {
     }
 
     /**
-     * Slow responses delay the first new connection, but not until the search has expired. A keep-alive waits longer, to protect the
-     * cell from idle fleets.
+     * Slow responses delay the first reconnect, but not so long that the search expires. A keep-alive has a higher minimum, so that
+     * idle clients do not all reconnect after a brief pause.
      * @param {Attempt} late
      */
     #firstReconnectMs(late) {
@@ -182,4 +183,4 @@ class FailureDetector {
     }
 }
 
-module.exports = { FailureDetector, LATE_MS, MIN_RECONNECT_MS };
+module.exports = { FailureDetector, LATE_MS };

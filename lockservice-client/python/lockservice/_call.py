@@ -15,7 +15,6 @@ from typing import Any, NamedTuple
 
 from ._attempt import Attempt, NotSent, Outcome, Reply
 from ._clock import POLL_INTERVAL_SECONDS, Stopwatch
-from ._detector import MIN_RECONNECT_SECONDS
 from ._errors import Error, OutcomeUnknown, Unavailable, refusal
 from ._process import start_thread
 from ._replica import Replica
@@ -196,7 +195,7 @@ class Call:
             self._has_made_last_attempt = True
         # Behind a proxy, only a new connection can lead to another replica.
         needs_probe = failed.code in ("no-leader", "too-stale") and retry.replica.address not in replicas.members.listed
-        probed = replicas.probe(failed, retry.replica, MIN_RECONNECT_SECONDS) if needs_probe else None
+        probed = replicas.probe(failed, retry.replica, has_failed=True) if needs_probe else None
         return self._send(probed or self._next_replica(), is_probe=bool(probed))
 
     def _check(self) -> None:
@@ -211,13 +210,11 @@ class Call:
         self._due = self._now() + min(max(delay / 4, _CHECK_SECONDS), _MAX_CHECK_SECONDS)
         # The longer a call has waited while others were served, the less a short silence means.
         is_silent = silence >= max(late, next(iter(self._open)).delay() / 2)
-        # The search counts from the end of the wait.
-        waited = late + (latest.hold - latest.wait if latest.wait else 0)
         if delay < late:
             self._due = self._now() + late - delay
         elif delay >= overdue and silence < delay and self._detector.admits_repeat(latest):
             self._send(self._next_replica())
-        elif is_silent and (probed := self._replicas.probe(latest, at, waited)):
+        elif is_silent and (probed := self._replicas.probe(latest, at, has_failed=False)):
             self._send(probed, is_probe=True)
 
     def _next_replica(self) -> Replica:

@@ -16,14 +16,14 @@ from ._replica import Replica
 from ._settings import Address
 
 # For each address of the client. The fewer addresses it has, the more likely several replicas are behind one.
-MIN_RECONNECT_SECONDS = 0.5
+_MIN_RECONNECT_SECONDS = 0.5
 _MAX_RECONNECT_SECONDS = 10
 
-# For an urgent probe, the interval between new connections is the sum of the previous intervals divided by this number.
+# The interval between reconnects doubles. For an urgent probe, it is divided by this number.
 _URGENCY = 4
 _SLOW_CONNECT_SECONDS = 1
 
-# A client without a connection may be part of a fleet that is starting, and whose handshakes are queued.
+# A client that has had no response yet may be part of a fleet that is starting, and whose handshakes are queued.
 _COLD_RECONNECT_SECONDS = 3
 
 # Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
@@ -33,12 +33,10 @@ _MAX_HTTP_PROBE_SECONDS = 1
 class _Search:
     """Probes each address once, and then goes around at growing intervals, on new connections."""
 
-    def __init__(self, late: Attempt, started: float) -> None:
-        self.priority = late.priority
-        # Whether the search began without a connection.
-        self.is_cold = not late.is_sent
+    def __init__(self, priority: int, started: float) -> None:
+        self.priority = priority
         self.probed = self.connected = started
-        # The sum of the intervals between new connections.
+        # The sum of the planned intervals between reconnects.
         self.searched = 0.0
         # The last probe at each address, and its first new connection.
         self.asked: dict[Replica, float] = {}
@@ -71,7 +69,10 @@ class FailureDetector:
         return min(usual, max(LATE_SECONDS, 4 * self.round_trip) * open_count) if is_overtaken_at_proxy else usual
 
     def admits_repeat(self, overdue: Attempt) -> bool:
-        """Writes may all be waiting for a disk. So only one at a time is repeated, until a later one has a response."""
+        """Limits retries of writes to one per late interval, because all writes may be waiting for a disk.
+
+        A write is exempt once a later write has received its response.
+        """
         if not overdue.is_write or self._served_write > overdue.sent_at:
             return True
         if is_due := time.monotonic() - self._repeated_write >= self.late(overdue):
@@ -83,32 +84,36 @@ class FailureDetector:
         self._suspects.setdefault(replica, attempt.sent_at)
 
     def probe(
-        self, late: Attempt, replica: Replica, waited: float, order: list[Replica], listed: Container[Address]
+        self, late: Attempt, replica: Replica, has_failed: bool, order: list[Replica], listed: Container[Address]
     ) -> Replica | None:
         """Returns where to send the call of this attempt as the next probe, or None if no probe is due.
 
-        A new search counts as `waited` old. A call with a higher priority takes the search over.
+        A call with a higher priority takes the search over. `has_failed` is set if the replica has no leader.
         """
         if replica.silence() < self.late(late):
             return None
         self.suspect(late, replica)
         now, search, overdue = time.monotonic(), self._search, self.overdue(late)
         if not search or now - search.probed > _MAX_RECONNECT_SECONDS:
-            search = self._search = _Search(late, now - waited)
+            # A long poll is late only after an extra delay, which counts toward the first reconnect.
+            waited = self.late(late) + (late.hold - late.wait if late.wait else 0)
+            search = self._search = _Search(late.priority, now - (_MIN_RECONNECT_SECONDS if has_failed else waited))
         if late.priority > search.priority:
             search.priority, search.asked = late.priority, {}
         asked = search.asked
         asked.setdefault(replica, late.sent_at)
         chosen = min(order, key=lambda each: asked.get(each, -math.inf))
         is_first_round = chosen not in asked
-        # A lease may expire. And a connection that does not open probably leads to an unresponsive replica.
-        is_urgent = late.is_keep_alive or (not late.is_sent and now - late.sent_at >= _SLOW_CONNECT_SECONDS)
-        least = MIN_RECONNECT_SECONDS * len(order)
+        is_slow_connect = not late.is_sent and now - late.sent_at >= _SLOW_CONNECT_SECONDS
+        # A keep-alive is urgent because its lease may expire. In the other cases, the cell is probably not just slow.
+        is_urgent = late.is_keep_alive or has_failed or is_slow_connect
+        least = _MIN_RECONNECT_SECONDS * len(order)
         # The interval grows, so that a fleet does not keep a slow cell busy with handshakes.
         grown = max(least, min(search.searched / (_URGENCY if is_urgent else 1), _MAX_RECONNECT_SECONDS))
-        if search.is_cold and not late.is_sent and not late.is_keep_alive:
-            grown = max(grown, _COLD_RECONNECT_SECONDS)
-        reconnect = grown if search.searched else max(least, self._first_reconnect(late))
+        if not search.searched:
+            reconnect = max(least, self._first_reconnect(late))
+        else:
+            reconnect = grown if late.is_sent or self.round_trip else max(grown, _COLD_RECONNECT_SECONDS)
         interval = self.late(late) if is_first_round else min(reconnect, overdue)
         if late.is_by_http and replica.address not in listed:
             interval = min(interval, max(_MAX_HTTP_PROBE_SECONDS, 2 * self.round_trip))
@@ -126,11 +131,11 @@ class FailureDetector:
         return chosen
 
     def _first_reconnect(self, late: Attempt) -> float:
-        """Slow responses delay the first new connection, but not until the search has expired.
+        """Slow responses delay the first reconnect, but not so long that the search expires.
 
-        A keep-alive waits longer, to protect the cell from idle fleets.
+        A keep-alive has a higher minimum, so that idle clients do not all reconnect after a brief pause.
         """
-        usual = max(2.5 * self.round_trip, LATE_SECONDS + MIN_RECONNECT_SECONDS if late.is_keep_alive else 0)
+        usual = max(2.5 * self.round_trip, LATE_SECONDS + _MIN_RECONNECT_SECONDS if late.is_keep_alive else 0)
         return min(usual, self.overdue(late), _MAX_RECONNECT_SECONDS / 2)
 
     def responded(self, attempt: Attempt, replica: Replica) -> set[Replica]:

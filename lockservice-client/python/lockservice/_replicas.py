@@ -125,8 +125,8 @@ class Replicas:
         for follow in self.running.copy():
             follow(successor, follows)
 
-    def probe(self, late: Attempt, replica: Replica, waited: float) -> Replica | None:
-        return self.detector.probe(late, replica, waited, self.in_order(), self.members.listed)
+    def probe(self, late: Attempt, replica: Replica, has_failed: bool) -> Replica | None:
+        return self.detector.probe(late, replica, has_failed, self.in_order(), self.members.listed)
 
     def is_overtaken_at_proxy(self, attempt: Attempt, at: Replica) -> bool:
         """Whether a later request was served by a proxy that may have chosen another replica for it."""

@@ -26,9 +26,6 @@ final class Attempt {
     /** The attempt timeout, which begins when the response is due. */
     final long timeoutMs;
 
-    /** Whether the attempt has failed with a connect timeout. Its connection may still open. */
-    boolean isStillConnecting;
-
     private final Loop loop;
     private final Operation operation;
     private final Promise<Void> end = Promise.promise();

@@ -242,8 +242,7 @@ public final class Attempts {
         } else if (!untrusted.isEmpty() && !failover.endpoints().hasOtherThan(untrusted)) {
             // The client is set up wrongly, so waiting does not help.
             after(UNTRUSTED_MS - TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - startNanos), this::giveUp);
-        } else if (attempt.isStillConnecting) {
-            // This is silence, and no error to back off from. The call must be waiting when the connection opens.
+        } else if (isStillConnecting()) {
             retry(attempt);
         } else {
             pause(attempt, attempt.isKeepAlive() ? pauses.cap(pauseMs) : pauseMs, atLeastMs > 0);
@@ -375,7 +374,7 @@ public final class Attempts {
             send(nextAddress());
         } else {
             after(Math.max(lateMs - delayMs, CHECK_MS), () -> check(attempt));
-            Address probed = isSilent && resent != null ? detector.probe(attempt, lateMs) : null;
+            Address probed = isSilent && resent != null ? detector.probe(attempt, false) : null;
             if (probed != null) {
                 send(probed);
             }
@@ -390,10 +389,15 @@ public final class Attempts {
             return;
         }
         // Behind a proxy, a retry would use the same connection again, even if that has no leader or does not open.
-        boolean needsProbe = (failed.isStillConnecting || hasFailedWith(ProblemCode.NO_LEADER, ProblemCode.TOO_STALE))
+        boolean needsProbe = (isStillConnecting() || hasFailedWith(ProblemCode.NO_LEADER, ProblemCode.TOO_STALE))
                 && !failover.members().contains(failed.address);
-        Address probed = needsProbe ? detector.probe(failed, FailureDetector.MIN_RECONNECT_MS) : null;
+        Address probed = needsProbe ? detector.probe(failed, true) : null;
         send(probed == null ? nextAddress() : probed);
+    }
+
+    /** A connect timeout is silence, and no error to back off from. The call must be waiting when the connection opens. */
+    private boolean isStillConnecting() {
+        return lastFailure instanceof NotSentException && lastFailure.getCause() instanceof TimeoutException;
     }
 
     private boolean hasFailedWith(ProblemCode... codes) {
@@ -573,8 +577,6 @@ public final class Attempts {
             return;
         }
         mayBeDone |= !(failure instanceof NotSentException);
-        attempt.isStillConnecting =
-                failure instanceof NotSentException && failure.getCause() instanceof TimeoutException;
         LibraryException unfit = Libraries.explanationOf(failure);
         if (unfit != null) {
             // No other replica helps.

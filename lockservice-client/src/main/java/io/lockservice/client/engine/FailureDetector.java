@@ -17,11 +17,11 @@ final class FailureDetector {
     private static final long LATE_MS = 300;
 
     /** For each address of the client. The fewer addresses it has, the more likely several replicas are behind one of them. */
-    static final long MIN_RECONNECT_MS = 500;
+    private static final long MIN_RECONNECT_MS = 500;
 
     private static final long MAX_RECONNECT_MS = 10_000;
 
-    /** For an urgent probe, the interval between new connections is the sum of the previous intervals divided by this number. */
+    /** The interval between reconnects doubles. For an urgent probe, it is divided by this number. */
     private static final int URGENCY = 4;
 
     /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
@@ -46,7 +46,7 @@ final class FailureDetector {
     private long probedNanos;
     private long connectedNanos;
 
-    /** The sum of the search's intervals between new connections. */
+    /** The sum of the search's planned intervals between reconnects. */
     private long searchedMs;
 
     private long roundTripMs;
@@ -89,7 +89,10 @@ final class FailureDetector {
         return isOvertakenAtProxy(latest) ? Math.min(usualMs, Math.max(LATE_MS, 2 * slowMs()) * open) : usualMs;
     }
 
-    /** Writes may all be waiting for a disk. So only one write at a time is repeated, until a later write has received its response. */
+    /**
+     * Limits retries of writes to one per late interval, because all writes may be waiting for a disk. A write is exempt once a later write
+     * has received its response.
+     */
     boolean admitsRepeat(Attempt overdue) {
         if (!overdue.isWrite() || (servedWriteNanos != null && servedWriteNanos - overdue.sentNanos > 0)) {
             return true;
@@ -112,11 +115,13 @@ final class FailureDetector {
     }
 
     /**
-     * Returns where to send the call of this attempt as the next probe, or null if no probe is due. A new search counts as {@code waitedMs}
-     * old. A call with a higher priority takes the search over.
+     * Returns where to send the call of this attempt as the next probe, or null if no probe is due. A call with a higher priority takes the
+     * search over.
+     *
+     * @param hasFailed whether the attempt has ended with an error that another replica behind its address may not have
      */
     @Nullable
-    Address probe(Attempt late, long waitedMs) {
+    Address probe(Attempt late, boolean hasFailed) {
         if (silentMs(late.address) < lateMs(late)) {
             return null;
         }
@@ -125,6 +130,7 @@ final class FailureDetector {
         long nowNanos = failover.loop().elapsedNanos();
         if (asked.isEmpty() || msSince(probedNanos) > MAX_RECONNECT_MS) {
             endSearch();
+            long waitedMs = hasFailed ? MIN_RECONNECT_MS : lateMs(late);
             probedNanos = connectedNanos = nowNanos - TimeUnit.MILLISECONDS.toNanos(waitedMs);
         }
         if (late.priority() > priority) {
@@ -136,9 +142,8 @@ final class FailureDetector {
         asked.retainAll(endpoints.all());
         boolean isFirstRound = endpoints.hasOtherThan(asked);
         long minMs = MIN_RECONNECT_MS * endpoints.size();
-        // A lease may expire. And a connection that does not open probably leads to an unresponsive replica, not to a
-        // slow cell.
-        boolean isUrgent = late.isKeepAlive() || late.isStillConnecting;
+        // A keep-alive is urgent because its lease may expire. After a failure, the cause is probably not a slow cell.
+        boolean isUrgent = late.isKeepAlive() || hasFailed;
         // The interval grows, so that a fleet does not overload a slow cell.
         long grownMs = Math.min(searchedMs / (isUrgent ? URGENCY : 1), MAX_RECONNECT_MS);
         long reconnectMs = Math.max(minMs, searchedMs == 0 ? firstReconnectMs(late) : grownMs);
@@ -165,8 +170,8 @@ final class FailureDetector {
     }
 
     /**
-     * Slow responses delay the first new connection, but not until the search has expired. A keep-alive waits longer, to protect the cell
-     * from idle fleets.
+     * Slow responses delay the first reconnect, but not so long that the search expires. A keep-alive has a higher minimum, so that idle
+     * clients do not all reconnect after a brief pause.
      */
     private long firstReconnectMs(Attempt late) {
         long usualMs = Math.max(roundTripMs * 5 / 2, late.isKeepAlive() ? LATE_MS + MIN_RECONNECT_MS : 0);
