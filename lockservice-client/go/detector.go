@@ -16,7 +16,7 @@ const (
 	urgency     = 4
 	slowConnect = time.Second
 	// A client that has had no response yet may be part of a fleet that is starting, and whose handshakes are queued.
-	coldReconnect = 3 * time.Second
+	coldReconnect = 2 * time.Second
 	// Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
 	maxHTTPProbe = time.Second
 )

@@ -18,7 +18,7 @@ const URGENCY = 4;
 const SLOW_CONNECT_MS = 1_000;
 
 /** A client that has had no response yet may be part of a fleet that is starting, and whose handshakes are queued. */
-const COLD_RECONNECT_MS = 3_000;
+const COLD_RECONNECT_MS = 2_000;
 
 /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
 const MAX_HTTP_PROBE_MS = 1_000;

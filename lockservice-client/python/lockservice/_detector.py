@@ -24,7 +24,7 @@ _URGENCY = 4
 _SLOW_CONNECT_SECONDS = 1
 
 # A client that has had no response yet may be part of a fleet that is starting, and whose handshakes are queued.
-_COLD_RECONNECT_SECONDS = 3
+_COLD_RECONNECT_SECONDS = 2
 
 # Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
 _MAX_HTTP_PROBE_SECONDS = 1
