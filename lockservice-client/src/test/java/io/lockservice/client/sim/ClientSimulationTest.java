@@ -40,6 +40,11 @@ class ClientSimulationTest {
         passed(50_339, Run.of(Plan.of(50_339, Recipe.DOUBLE_BARRIER, 3_604)));
     }
 
+    @Test
+    void aThreadCanUnlockAfterTheCellHasRefusedItsReentry() {
+        passed(880_420, Run.of(880_420));
+    }
+
     /** Only late answers bring a grant without time to use it, or a new leader while a watch asks for the last one. */
     @ParameterizedTest
     @EnumSource(names = {"SERVICE_LOCK", "SERVICE_LEADER_WATCH"})

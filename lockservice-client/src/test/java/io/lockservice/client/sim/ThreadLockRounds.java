@@ -1,5 +1,6 @@
 package io.lockservice.client.sim;
 
+import io.lockservice.client.LockServiceException;
 import io.lockservice.client.sim.Fault.Kind;
 import io.lockservice.client.threadlock.LostLockException;
 import io.lockservice.client.threadlock.ThreadLock;
@@ -46,8 +47,14 @@ final class ThreadLockRounds implements Rounds {
         program.world.beliefs.lock(program.name, NAME, token, () -> lock.token().equals(OptionalLong.of(token)));
         thread.sleep(program.random.timeMs(program.world.isCalm() ? 500 : 5_000));
         if (program.random.percent(30)) {
-            // After a loss this throws, and ends the hold.
-            lock.hold().close();
+            try {
+                // After a loss this throws, and ends the hold.
+                lock.hold().close();
+            } catch (LockServiceException refusal) {
+                // The thread still has its first hold.
+                lock.unlock();
+                throw refusal;
+            }
         }
         lock.unlock();
     }
