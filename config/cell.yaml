@@ -457,7 +457,7 @@ audit:
 
 # A replica logs to standard error, with one line per event, timestamps in UTC, and control characters escaped. To change the destination
 # or the log level, pass -Djava.util.logging.config.file=FILE to Java. For an example, see "Enable debug logging" in
-# docs/running/troubleshooting.md. The formatter class for JSON is io.lockservice.server.logging.JsonLines.
+# docs/running/logs.md. The formatter class for JSON is io.lockservice.server.logging.JsonLines.
 log:
   # The log format, either text or json. With json, each line is an object with the fields `time`, `level`, `logger` and `message`, and
   # also `error` if there is a stack trace.
