@@ -12,11 +12,12 @@ const (
 	// For each address of the client. The fewer addresses it has, the more likely several replicas are behind one.
 	minReconnect = 500 * time.Millisecond
 	maxReconnect = 10 * time.Second
-	// The interval between reconnects doubles. For an urgent probe, it is divided by this number.
-	urgency     = 4
-	slowConnect = time.Second
-	// A client that has had no response yet may be part of a fleet that is starting, and whose handshakes are queued.
-	coldReconnect = 2 * time.Second
+	// The interval between reconnects doubles after this many reconnects, so that a fleet does not overload a slow cell.
+	fastReconnects = 2
+	// A replica that has no leader, or no longer accepts connections, has probably failed and is not just slow.
+	fastReconnectsAfterFailure = 4
+	// A keep-alive gets the most reconnects, because its lease may expire.
+	fastReconnectsForKeepAlive = 6
 	// Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
 	maxHTTPProbe = time.Second
 )
@@ -39,10 +40,8 @@ type failureDetector struct {
 
 // A replicaSearch probes each address once, and then goes around at growing intervals, on new connections.
 type replicaSearch struct {
-	priority          int
-	probed, connected time.Time
-	// searched is the sum of the planned intervals between reconnects.
-	searched time.Duration
+	priority, reconnects int
+	probed, connected    time.Time
 	// asked has the last probe at each address.
 	asked, firstReconnect map[*replica]time.Time
 }
@@ -102,7 +101,8 @@ func (d *failureDetector) suspect(a *attempt) {
 // probe returns where to send the call of this attempt as the next probe, or nil if no probe is due. A call with a
 // higher priority takes the search over. hasFailed is set if the replica has responded that it has no leader.
 func (d *failureDetector) probe(a *attempt, hasFailed bool) *replica {
-	if since(a.replica.heard.get()) < d.late(a) {
+	waited := shorter(d.late(a), since(a.started))
+	if since(a.replica.heard.get()) < waited {
 		return nil
 	}
 	d.suspect(a)
@@ -111,14 +111,11 @@ func (d *failureDetector) probe(a *attempt, hasFailed bool) *replica {
 	defer d.mutex.Unlock()
 	now, s := time.Now(), d.search
 	if s == nil || since(s.probed) > maxReconnect {
-		start := now.Add(-d.late(a))
+		start := now.Add(-waited)
 		if hasFailed {
 			start = now.Add(-minReconnect)
-		} else if a.wait > 0 {
-			// A long poll is late only after an extra delay, which counts toward the first reconnect.
-			start = start.Add(a.wait - a.hold)
 		}
-		s = &replicaSearch{a.priority(), start, start, 0, map[*replica]time.Time{}, map[*replica]time.Time{}}
+		s = &replicaSearch{a.priority(), 0, start, start, map[*replica]time.Time{}, map[*replica]time.Time{}}
 		d.search = s
 	}
 	if a.priority() > s.priority {
@@ -133,20 +130,7 @@ func (d *failureDetector) probe(a *attempt, hasFailed bool) *replica {
 			next = each
 		}
 	}
-	// The interval grows, so that a fleet does not keep a slow cell busy with handshakes.
-	least, grown := minReconnect*time.Duration(len(order)), s.searched
-	isConnecting := !a.isSent.Load()
-	// A keep-alive is urgent because its lease may expire. In the other cases, the cause is probably not a slow cell.
-	if a.isKeepAlive || hasFailed || isConnecting && since(a.started) >= slowConnect {
-		grown /= urgency
-	}
-	grown = longer(least, shorter(grown, maxReconnect))
-	reconnect := grown
-	if s.searched == 0 {
-		reconnect = longer(least, d.firstReconnect(a))
-	} else if isConnecting && d.responseTime() == 0 {
-		reconnect = longer(grown, coldReconnect)
-	}
+	reconnect := d.reconnect(a, hasFailed, s.reconnects, minReconnect*time.Duration(len(order)))
 	isFirstRound, interval := s.asked[next].IsZero(), shorter(reconnect, d.overdue(a))
 	if isBalanced {
 		interval = shorter(interval, longer(maxHTTPProbe, 2*d.responseTime()))
@@ -161,8 +145,9 @@ func (d *failureDetector) probe(a *attempt, hasFailed bool) *replica {
 	}
 	if s.probed, s.asked[next] = now, now; isFirstRound {
 		s.connected = now
-	} else if now.Sub(s.connected) >= reconnect {
-		if s.connected, s.searched = now, s.searched+grown; s.firstReconnect[next].IsZero() {
+	} else if now.Sub(s.connected) >= reconnect*3/4 {
+		// A reconnect that is almost due does not wait for another probe.
+		if s.connected, s.reconnects = now, s.reconnects+1; s.firstReconnect[next].IsZero() {
 			s.firstReconnect[next] = now
 		}
 		// A second handshake beside a slow one helps only if it may reach another replica.
@@ -171,38 +156,50 @@ func (d *failureDetector) probe(a *attempt, hasFailed bool) *replica {
 	return next
 }
 
-// firstReconnect is delayed by slow responses, but not so long that the search expires. A keep-alive has a higher
-// minimum, so that idle clients do not all reconnect after a brief pause.
-func (d *failureDetector) firstReconnect(a *attempt) time.Duration {
-	usual := d.responseTime() * 5 / 2
-	if a.isKeepAlive {
-		usual = longer(usual, late+minReconnect)
+// reconnect returns the interval before the next reconnect. Slow responses delay the first reconnect, but not so long
+// that the search expires. A keep-alive has a higher minimum, so that idle clients do not all reconnect after a brief
+// pause.
+func (d *failureDetector) reconnect(a *attempt, hasFailed bool, reconnects int, least time.Duration) time.Duration {
+	first, fast := 2*d.responseTime(), fastReconnects
+	if hasFailed {
+		first, fast = 0, fastReconnectsAfterFailure
+	} else if !a.isSent.Load() && !a.replica.heard.get().IsZero() {
+		fast = fastReconnectsAfterFailure
 	}
-	return shorter(shorter(usual, d.overdue(a)), maxReconnect/2)
+	if a.isKeepAlive {
+		first, fast = longer(first, late+minReconnect), fastReconnectsForKeepAlive
+	}
+	if reconnects == 0 {
+		return longer(least, shorter(shorter(first, d.overdue(a)), maxReconnect/2))
+	}
+	interval := least
+	for i := fast; i <= reconnects && interval < maxReconnect; i++ {
+		interval = shorter(2*interval, maxReconnect)
+	}
+	return interval
 }
 
 // responded takes note of a final response, and leaves the replicas that this attempt has overtaken.
 func (d *failureDetector) responded(a *attempt) {
-	d.mutex.Lock()
-	if a.isWrite && a.started.After(d.servedWrite) {
-		d.servedWrite = a.started
-	}
-	d.mutex.Unlock()
 	if took := since(a.started) - a.wait; took >= 0 {
 		// The estimate falls slowly, so that a few fast responses do not make the next usual one late.
-		d.roundTrip.Store(int64(longer(took, (d.responseTime()+took)/2)))
+		d.roundTrip.Store(int64(longer(took, (2*d.responseTime()+took)/3)))
 	} else {
 		// A wait that a change has ended gives only an upper bound. A follower may get no other responses.
 		d.roundTrip.Store(int64(shorter(d.responseTime(), since(a.started))))
 	}
-	if overtaken := d.overtakenBy(a); len(overtaken) > 0 {
+	if overtaken := d.record(a); len(overtaken) > 0 {
 		d.cell.leave(a.replica, func(each *attempt) bool { return overtaken[each.replica] && !each.sharesConnection(a) })
 	}
 }
 
-func (d *failureDetector) overtakenBy(a *attempt) map[*replica]bool {
+// record updates the state for a final response, and returns the replicas that this attempt has overtaken.
+func (d *failureDetector) record(a *attempt) map[*replica]bool {
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
+	if a.isWrite && a.started.After(d.servedWrite) {
+		d.servedWrite = a.started
+	}
 	s, overtaken := d.search, map[*replica]bool{}
 	for each, suspected := range d.suspects {
 		if each != a.replica && suspected.Before(a.started) {

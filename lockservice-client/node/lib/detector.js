@@ -13,12 +13,12 @@ const LATE_MS = 300;
 const MIN_RECONNECT_MS = 500;
 const MAX_RECONNECT_MS = 10_000;
 
-/** The interval between reconnects doubles. For an urgent probe, it is divided by this number. */
-const URGENCY = 4;
-const SLOW_CONNECT_MS = 1_000;
-
-/** A client that has had no response yet may be part of a fleet that is starting, and whose handshakes are queued. */
-const COLD_RECONNECT_MS = 2_000;
+/** The interval between reconnects doubles after this many reconnects, so that a fleet does not overload a slow cell. */
+const FAST_RECONNECTS = 2;
+/** A replica that has no leader, or no longer accepts connections, has probably failed and is not just slow. */
+const FAST_RECONNECTS_AFTER_FAILURE = 4;
+/** A keep-alive gets the most reconnects, because its lease may expire. */
+const FAST_RECONNECTS_FOR_KEEP_ALIVE = 6;
 
 /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
 const MAX_HTTP_PROBE_MS = 1_000;
@@ -29,8 +29,7 @@ class Search {
     asked = new Set();
     /** @type {Map<Replica, number>} */
     firstReconnectMs = new Map();
-    /** The sum of the planned intervals between reconnects. */
-    searchedMs = 0;
+    reconnects = 0;
 
     /** @param {number} priority @param {number} startMs */
     constructor(priority, startMs) {
@@ -106,25 +105,18 @@ class FailureDetector {
      * @param {Attempt} late @param {boolean} hasFailed whether the replica has responded that it has no leader
      */
     probe(late, hasFailed) {
-        if (late.replica.silenceMs() < this.lateMs(late)) return undefined;
+        const waitedMs = Math.min(this.lateMs(late), late.elapsed());
+        if (late.replica.silenceMs() < waitedMs) return undefined;
         this.suspect(late);
         const [nowMs, order, overdueMs] = [performance.now(), this.#cell.inOrder(), this.overdueMs(late)];
         let search = this.#search;
-        if (!search || nowMs - search.probedMs > MAX_RECONNECT_MS) {
-            // A long poll is late only after an extra delay, which counts toward the first reconnect.
-            const waitedMs = this.lateMs(late) + (late.waitMs > 0 ? late.holdMs - late.waitMs : 0);
+        if (!search || nowMs - search.probedMs > MAX_RECONNECT_MS)
             search = this.#search = new Search(late.priority, nowMs - (hasFailed ? MIN_RECONNECT_MS : waitedMs));
-        }
         if (late.priority > search.priority) [search.priority, search.asked] = [late.priority, new Set()];
         const asked = search.asked.add(late.replica);
         const unasked = order.find((each) => !asked.has(each));
-        // A keep-alive is urgent because its lease may expire. In the other cases, the cause is probably not a slow cell.
-        const isUrgent = late.isKeepAlive || hasFailed || (!late.isSent && nowMs - late.sentMs >= SLOW_CONNECT_MS);
         const minMs = MIN_RECONNECT_MS * order.length;
-        // The interval grows, so that a fleet does not keep a slow cell busy with handshakes.
-        const grownMs = Math.max(minMs, Math.min(search.searchedMs / (isUrgent ? URGENCY : 1), MAX_RECONNECT_MS));
-        const nextMs = late.isSent || this.roundTripMs > 0 ? grownMs : Math.max(grownMs, COLD_RECONNECT_MS);
-        const reconnectMs = search.searchedMs > 0 ? nextMs : Math.max(minMs, this.#firstReconnectMs(late));
+        const reconnectMs = this.#reconnectMs(late, hasFailed, search.reconnects, minMs);
         let intervalMs = unasked ? this.lateMs(late) : Math.min(reconnectMs, overdueMs);
         if (this.isHttpAtProxy(late))
             intervalMs = Math.min(intervalMs, Math.max(MAX_HTTP_PROBE_MS, 2 * this.roundTripMs));
@@ -134,9 +126,10 @@ class FailureDetector {
         const next = unasked ?? [...asked].find((each) => order.includes(each)) ?? order[0];
         search.probedMs = nowMs;
         if (unasked) search.connectedMs = nowMs;
-        else if (nowMs + 1 >= search.connectedMs + reconnectMs) {
+        else if (nowMs + 1 >= search.connectedMs + 0.75 * reconnectMs) {
+            // A reconnect that is almost due does not wait for another probe.
             search.connectedMs = nowMs;
-            search.searchedMs += grownMs;
+            search.reconnects++;
             if (!search.firstReconnectMs.has(next)) search.firstReconnectMs.set(next, nowMs);
             // A second handshake beside a slow one helps only if it may reach another replica.
             next.reconnect(order.length === 1 || (late.isKeepAlive && !this.#cell.members.lists(next)));
@@ -149,11 +142,20 @@ class FailureDetector {
     /**
      * Slow responses delay the first reconnect, but not so long that the search expires. A keep-alive has a higher minimum, so that
      * idle clients do not all reconnect after a brief pause.
-     * @param {Attempt} late
+     * @param {Attempt} late @param {boolean} hasFailed @param {number} reconnects @param {number} minMs
      */
-    #firstReconnectMs(late) {
-        const usualMs = Math.max(2.5 * this.roundTripMs, late.isKeepAlive ? LATE_MS + MIN_RECONNECT_MS : 0);
-        return Math.min(usualMs, this.overdueMs(late), MAX_RECONNECT_MS / 2);
+    #reconnectMs(late, hasFailed, reconnects, minMs) {
+        if (reconnects === 0) {
+            const usualMs = Math.max(
+                hasFailed ? 0 : 2 * this.roundTripMs,
+                late.isKeepAlive ? LATE_MS + MIN_RECONNECT_MS : 0,
+            );
+            return Math.max(minMs, Math.min(usualMs, this.overdueMs(late), MAX_RECONNECT_MS / 2));
+        }
+        const isBroken = hasFailed || (!late.isSent && late.replica.silenceMs() < Infinity);
+        const fast = isBroken ? FAST_RECONNECTS_AFTER_FAILURE : FAST_RECONNECTS;
+        const doublings = reconnects + 1 - (late.isKeepAlive ? FAST_RECONNECTS_FOR_KEEP_ALIVE : fast);
+        return Math.max(minMs, Math.min(minMs * 2 ** doublings, MAX_RECONNECT_MS));
     }
 
     /** Takes note of a final response, and leaves the replicas that this attempt has overtaken. @param {Attempt} attempt */
@@ -162,7 +164,7 @@ class FailureDetector {
         const tookMs = elapsed() - waitMs;
         if (attempt.isWrite) this.#servedWriteMs = Math.max(this.#servedWriteMs, sentMs);
         // The estimate falls slowly, so that a few fast responses do not make the next usual one late.
-        if (tookMs >= 0) this.roundTripMs = Math.max(tookMs, (this.roundTripMs + tookMs) / 2);
+        if (tookMs >= 0) this.roundTripMs = Math.max(tookMs, (2 * this.roundTripMs + tookMs) / 3);
         // A wait that a change has ended gives only an upper bound. A follower may get no other responses.
         else this.roundTripMs = Math.min(this.roundTripMs, elapsed());
         const overtaken = new Set();

@@ -19,12 +19,12 @@ from ._settings import Address
 _MIN_RECONNECT_SECONDS = 0.5
 _MAX_RECONNECT_SECONDS = 10
 
-# The interval between reconnects doubles. For an urgent probe, it is divided by this number.
-_URGENCY = 4
-_SLOW_CONNECT_SECONDS = 1
-
-# A client that has had no response yet may be part of a fleet that is starting, and whose handshakes are queued.
-_COLD_RECONNECT_SECONDS = 2
+# The interval between reconnects doubles after this many reconnects, so that a fleet does not overload a slow cell.
+_FAST_RECONNECTS = 2
+# A replica that has no leader, or no longer accepts connections, has probably failed and is not just slow.
+_FAST_RECONNECTS_AFTER_FAILURE = 4
+# A keep-alive gets the most reconnects, because its lease may expire.
+_FAST_RECONNECTS_FOR_KEEP_ALIVE = 6
 
 # Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart.
 _MAX_HTTP_PROBE_SECONDS = 1
@@ -36,8 +36,7 @@ class _Search:
     def __init__(self, priority: int, started: float) -> None:
         self.priority = priority
         self.probed = self.connected = started
-        # The sum of the planned intervals between reconnects.
-        self.searched = 0.0
+        self.reconnects = 0
         # The last probe at each address, and its first new connection.
         self.asked: dict[Replica, float] = {}
         self.first_reconnect: dict[Replica, float] = {}
@@ -90,13 +89,12 @@ class FailureDetector:
 
         A call with a higher priority takes the search over. `has_failed` is set if the replica has no leader.
         """
-        if replica.silence() < self.late(late):
+        waited = min(self.late(late), late.started.elapsed())
+        if replica.silence() < waited:
             return None
         self.suspect(late, replica)
         now, search, overdue = time.monotonic(), self._search, self.overdue(late)
         if not search or now - search.probed > _MAX_RECONNECT_SECONDS:
-            # A long poll is late only after an extra delay, which counts toward the first reconnect.
-            waited = self.late(late) + (late.hold - late.wait if late.wait else 0)
             search = self._search = _Search(late.priority, now - (_MIN_RECONNECT_SECONDS if has_failed else waited))
         if late.priority > search.priority:
             search.priority, search.asked = late.priority, {}
@@ -104,16 +102,7 @@ class FailureDetector:
         asked.setdefault(replica, late.sent_at)
         chosen = min(order, key=lambda each: asked.get(each, -math.inf))
         is_first_round = chosen not in asked
-        is_slow_connect = not late.is_sent and now - late.sent_at >= _SLOW_CONNECT_SECONDS
-        # A keep-alive is urgent because its lease may expire. In the other cases, the cell is probably not just slow.
-        is_urgent = late.is_keep_alive or has_failed or is_slow_connect
-        least = _MIN_RECONNECT_SECONDS * len(order)
-        # The interval grows, so that a fleet does not keep a slow cell busy with handshakes.
-        grown = max(least, min(search.searched / (_URGENCY if is_urgent else 1), _MAX_RECONNECT_SECONDS))
-        if not search.searched:
-            reconnect = max(least, self._first_reconnect(late))
-        else:
-            reconnect = grown if late.is_sent or self.round_trip else max(grown, _COLD_RECONNECT_SECONDS)
+        reconnect = self._reconnect(late, replica, has_failed, search.reconnects, _MIN_RECONNECT_SECONDS * len(order))
         interval = self.late(late) if is_first_round else min(reconnect, overdue)
         if late.is_by_http and replica.address not in listed:
             interval = min(interval, max(_MAX_HTTP_PROBE_SECONDS, 2 * self.round_trip))
@@ -123,20 +112,28 @@ class FailureDetector:
         search.probed = asked[chosen] = now
         if is_first_round:
             search.connected = now
-        elif now + 0.001 >= search.connected + reconnect:
-            search.connected, search.searched = now, search.searched + grown
+        elif now + 0.001 >= search.connected + 0.75 * reconnect:
+            # A reconnect that is almost due does not wait for another probe.
+            search.connected, search.reconnects = now, search.reconnects + 1
             search.first_reconnect.setdefault(chosen, now)
             # A second handshake beside a slow one helps only if it may reach another replica.
             chosen.reconnect(len(order) == 1 or (late.is_keep_alive and chosen.address not in listed))
         return chosen
 
-    def _first_reconnect(self, late: Attempt) -> float:
+    def _reconnect(self, late: Attempt, replica: Replica, has_failed: bool, reconnects: int, least: float) -> float:
         """Slow responses delay the first reconnect, but not so long that the search expires.
 
         A keep-alive has a higher minimum, so that idle clients do not all reconnect after a brief pause.
         """
-        usual = max(2.5 * self.round_trip, LATE_SECONDS + _MIN_RECONNECT_SECONDS if late.is_keep_alive else 0)
-        return min(usual, self.overdue(late), _MAX_RECONNECT_SECONDS / 2)
+        if not reconnects:
+            slow = 0 if has_failed else 2 * self.round_trip
+            usual = max(slow, LATE_SECONDS + _MIN_RECONNECT_SECONDS if late.is_keep_alive else 0)
+            return max(least, min(usual, self.overdue(late), _MAX_RECONNECT_SECONDS / 2))
+        is_broken = has_failed or (not late.is_sent and replica.silence() < math.inf)
+        fast = _FAST_RECONNECTS_AFTER_FAILURE if is_broken else _FAST_RECONNECTS
+        doublings = reconnects + 1 - (_FAST_RECONNECTS_FOR_KEEP_ALIVE if late.is_keep_alive else fast)
+        # The limit of the exponent prevents an overflow in a long outage.
+        return max(least, min(least * 2.0 ** min(doublings, 10), _MAX_RECONNECT_SECONDS))
 
     def responded(self, attempt: Attempt, replica: Replica) -> set[Replica]:
         """Takes note of a final response. Returns the replicas that this attempt has overtaken."""
@@ -145,7 +142,7 @@ class FailureDetector:
             self._served_write = max(self._served_write, attempt.sent_at)
         if (took := elapsed - attempt.wait) >= 0:
             # The estimate falls slowly, so that a few fast responses do not make the next usual one late.
-            self.round_trip = max(took, (self.round_trip + took) / 2)
+            self.round_trip = max(took, (2 * self.round_trip + took) / 3)
         else:
             # A wait that a change has ended gives only an upper bound. A follower may get no other responses.
             self.round_trip = min(self.round_trip, elapsed)

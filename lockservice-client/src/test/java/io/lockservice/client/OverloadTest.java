@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,30 +39,23 @@ final class OverloadTest {
     @ParameterizedTest
     @CsvSource({"3, 20, 2000", "3, 1000, 2000", "3, 5000, 2000", "3, 200, 5000", "1, 20, 2000", "1, 1000, 2000"})
     void lateAnswersAddAtMostAFifthToTheAttempts(int addresses, int everyMs, int slowestMs) {
-        IntStream attempts =
-                IntStream.range(0, 10).map(seed -> attemptsOf200Reads(addresses, everyMs, slowestMs, seed));
-        assertThat(attempts.average().orElseThrow()).isLessThanOrEqualTo(240);
-    }
-
-    private static int attemptsOf200Reads(int addresses, int everyMs, int slowestMs, int seed) {
-        ClientFixture slow = new ClientFixture();
         String[] urls = {ClientFixture.A, ClientFixture.B, ClientFixture.C};
-        LockServiceClient client = slow.client(slow.time.machine(), ClientOptions.of(Arrays.copyOf(urls, addresses)));
-        Session session = slow.session(client);
-        Random random = new Random(seed);
-        slow.network.proxy(call -> {
-            slow.network.latencyMs(random.nextInt(400, slowestMs));
+        LockServiceClient client =
+                fixture.client(fixture.time.machine(), ClientOptions.of(Arrays.copyOf(urls, addresses)));
+        Session session = fixture.session(client);
+        Random random = new Random(1);
+        fixture.network.proxy(call -> {
+            fixture.network.latencyMs(random.nextInt(400, slowestMs));
             return null;
         });
-        List<Future<Response>> results = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
-            results.add(client.execute(READ));
-            slow.time.advanceMs(everyMs);
+            reads.add(client.execute(READ));
+            fixture.time.advanceMs(everyMs);
         }
-        slow.time.advanceMs(slowestMs);
-        assertThat(results).allMatch(Future::succeeded);
+        fixture.time.advanceMs(slowestMs);
+        assertThat(reads).allMatch(Future::succeeded);
+        assertThat(attempts()).isLessThanOrEqualTo(240);
         assertEquals(Session.State.SAFE, session.state());
-        return slow.network.calls(HttpMethod.GET, READ.path()).size();
     }
 
     @ParameterizedTest

@@ -233,7 +233,7 @@ public final class Attempts {
         if (beyondFirstRound > 0 && open.isEmpty()) {
             failover.retries().connection().metOutage(lastFailure);
         }
-        long pauseMs = pauses.delayMs(beyondFirstRound > 0 ? Math.max(beyondFirstRound, failover.outageFailures()) : 0);
+        long pauseMs = beyondFirstRound > 0 ? pauses.cap(failover.outagePauseMs(beyondFirstRound)) : 0;
         pauseMs = Math.max(atLeastMs, failover.cell().pauseMs(pauseMs));
         if (leftMs() <= LAST_MOMENT_MS || operation.timing().once() || isRefusedByAll()) {
             endWith(this::giveUp);
@@ -374,7 +374,7 @@ public final class Attempts {
             send(nextAddress());
         } else {
             after(Math.max(lateMs - delayMs, CHECK_MS), () -> check(attempt));
-            Address probed = isSilent && resent != null ? detector.probe(attempt, false) : null;
+            Address probed = isSilent && resent != null ? detector.probe(attempt, false, isStillConnecting()) : null;
             if (probed != null) {
                 send(probed);
             }
@@ -389,9 +389,10 @@ public final class Attempts {
             return;
         }
         // Behind a proxy, a retry would use the same connection again, even if that has no leader or does not open.
-        boolean needsProbe = (isStillConnecting() || hasFailedWith(ProblemCode.NO_LEADER, ProblemCode.TOO_STALE))
-                && !failover.members().contains(failed.address);
-        Address probed = needsProbe ? detector.probe(failed, true) : null;
+        boolean hasNoLeader = hasFailedWith(ProblemCode.NO_LEADER, ProblemCode.TOO_STALE);
+        boolean needsProbe =
+                (hasNoLeader || isStillConnecting()) && !failover.members().contains(failed.address);
+        Address probed = needsProbe ? detector.probe(failed, hasNoLeader, isStillConnecting()) : null;
         send(probed == null ? nextAddress() : probed);
     }
 

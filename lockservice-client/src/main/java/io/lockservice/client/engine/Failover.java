@@ -299,10 +299,12 @@ public final class Failover {
         return servedNanos - nanos > 0;
     }
 
-    /** A call has failed at every replica. Returns the minimum number of failures for its back-off, which grows with the age of the outage. */
-    int outageFailures() {
+    /** A call has failed at every replica. Returns its pause, which grows with its failures and with the age of the outage. */
+    long outagePauseMs(int failures) {
         outageNanos = outageNanos == null ? loop.elapsedNanos() : outageNanos;
-        return Long.SIZE - Long.numberOfLeadingZeros(Loop.ceilMs(loop.elapsedNanos() - outageNanos) / FIRST_PAUSE_MS);
+        int byAge =
+                Long.SIZE - Long.numberOfLeadingZeros(Loop.ceilMs(loop.elapsedNanos() - outageNanos) / FIRST_PAUSE_MS);
+        return new Backoff(FIRST_PAUSE_MS, settings.maxBackoffMs(), random).delayMs(Math.max(failures, byAge));
     }
 
     /** The cell was too busy for a call. Returns the pause, which doubles with each rejection in a row of any call. */

@@ -21,8 +21,14 @@ final class FailureDetector {
 
     private static final long MAX_RECONNECT_MS = 10_000;
 
-    /** The interval between reconnects doubles. For an urgent probe, it is divided by this number. */
-    private static final int URGENCY = 4;
+    /** The interval between reconnects doubles after this many reconnects, so that a fleet does not overload a slow cell. */
+    private static final int FAST_RECONNECTS = 2;
+
+    /** A replica that has no leader, or no longer accepts connections, has probably failed and is not just slow. */
+    private static final int FAST_RECONNECTS_AFTER_FAILURE = 4;
+
+    /** A keep-alive gets the most reconnects, because its lease may expire. */
+    private static final int FAST_RECONNECTS_FOR_KEEP_ALIVE = 6;
 
     /** Over plain HTTP, a proxy may choose another replica for each probe, so probes are at most this far apart. */
     private static final long MAX_HTTP_PROBE_MS = 1_000;
@@ -45,10 +51,7 @@ final class FailureDetector {
     private int priority;
     private long probedNanos;
     private long connectedNanos;
-
-    /** The sum of the search's planned intervals between reconnects. */
-    private long searchedMs;
-
+    private int reconnects;
     private long roundTripMs;
 
     /** When the latest write that has a response was sent. */
@@ -119,10 +122,12 @@ final class FailureDetector {
      * search over.
      *
      * @param hasFailed whether the attempt has ended with an error that another replica behind its address may not have
+     * @param isConnecting whether the call is still waiting for a connection
      */
     @Nullable
-    Address probe(Attempt late, boolean hasFailed) {
-        if (silentMs(late.address) < lateMs(late)) {
+    Address probe(Attempt late, boolean hasFailed, boolean isConnecting) {
+        long waitedMs = Math.min(lateMs(late), msSince(late.sentNanos));
+        if (silentMs(late.address) < waitedMs) {
             return null;
         }
         suspect(late);
@@ -130,8 +135,8 @@ final class FailureDetector {
         long nowNanos = failover.loop().elapsedNanos();
         if (asked.isEmpty() || msSince(probedNanos) > MAX_RECONNECT_MS) {
             endSearch();
-            long waitedMs = hasFailed ? MIN_RECONNECT_MS : lateMs(late);
-            probedNanos = connectedNanos = nowNanos - TimeUnit.MILLISECONDS.toNanos(waitedMs);
+            probedNanos =
+                    connectedNanos = nowNanos - TimeUnit.MILLISECONDS.toNanos(hasFailed ? MIN_RECONNECT_MS : waitedMs);
         }
         if (late.priority() > priority) {
             priority = late.priority();
@@ -141,12 +146,7 @@ final class FailureDetector {
         asked.add(late.address);
         asked.retainAll(endpoints.all());
         boolean isFirstRound = endpoints.hasOtherThan(asked);
-        long minMs = MIN_RECONNECT_MS * endpoints.size();
-        // A keep-alive is urgent because its lease may expire. After a failure, the cause is probably not a slow cell.
-        boolean isUrgent = late.isKeepAlive() || hasFailed;
-        // The interval grows, so that a fleet does not overload a slow cell.
-        long grownMs = Math.min(searchedMs / (isUrgent ? URGENCY : 1), MAX_RECONNECT_MS);
-        long reconnectMs = Math.max(minMs, searchedMs == 0 ? firstReconnectMs(late) : grownMs);
+        long reconnectMs = reconnectMs(late, hasFailed, isConnecting);
         long intervalMs = isFirstRound ? lateMs(late) : Math.min(reconnectMs, overdueMs(late));
         if (withoutChannel.containsKey(late.address) && !failover.members().contains(late.address)) {
             intervalMs = Math.min(intervalMs, Math.max(MAX_HTTP_PROBE_MS, slowMs()));
@@ -159,9 +159,10 @@ final class FailureDetector {
                 isFirstRound ? endpoints.best(asked) : asked.iterator().next();
         if (!asked.remove(address)) {
             connectedNanos = nowNanos;
-        } else if (msSince(connectedNanos) >= reconnectMs) {
+        } else if (msSince(connectedNanos) >= reconnectMs * 3 / 4) {
+            // A reconnect that is almost due does not wait for another probe.
             connectedNanos = nowNanos;
-            searchedMs += Math.max(minMs, grownMs);
+            reconnects++;
             reconnectedNanos.putIfAbsent(address, nowNanos);
             failover.transport().reopen(address);
         }
@@ -173,9 +174,17 @@ final class FailureDetector {
      * Slow responses delay the first reconnect, but not so long that the search expires. A keep-alive has a higher minimum, so that idle
      * clients do not all reconnect after a brief pause.
      */
-    private long firstReconnectMs(Attempt late) {
-        long usualMs = Math.max(roundTripMs * 5 / 2, late.isKeepAlive() ? LATE_MS + MIN_RECONNECT_MS : 0);
-        return Math.min(Math.min(usualMs, overdueMs(late)), MAX_RECONNECT_MS / 2);
+    private long reconnectMs(Attempt late, boolean hasFailed, boolean isConnecting) {
+        long minMs = MIN_RECONNECT_MS * failover.endpoints().size();
+        if (reconnects == 0) {
+            long usualMs = Math.max(hasFailed ? 0 : slowMs(), late.isKeepAlive() ? LATE_MS + MIN_RECONNECT_MS : 0);
+            return Math.max(minMs, Math.min(Math.min(usualMs, overdueMs(late)), MAX_RECONNECT_MS / 2));
+        }
+        boolean isBroken = hasFailed || (isConnecting && respondedNanos.containsKey(late.address));
+        int fast = late.isKeepAlive()
+                ? FAST_RECONNECTS_FOR_KEEP_ALIVE
+                : isBroken ? FAST_RECONNECTS_AFTER_FAILURE : FAST_RECONNECTS;
+        return Math.max(minMs, (long) Math.min(minMs * Math.pow(2, reconnects + 1 - fast), MAX_RECONNECT_MS));
     }
 
     /** An attempt has received a final response. A stale read does not show that its replica still reaches a leader. */
@@ -190,7 +199,7 @@ final class FailureDetector {
         }
         long tookMs = attempt.tookMs();
         // The estimate falls slowly, so that a few fast responses do not make the next usual one late.
-        roundTripMs = tookMs < 0 ? roundTripMs : Math.max(tookMs, (roundTripMs + tookMs) / 2);
+        roundTripMs = tookMs < 0 ? roundTripMs : Math.max(tookMs, (2 * roundTripMs + tookMs) / 3);
         Address address = attempt.address;
         Map<Address, Long> left = new HashMap<>(suspects);
         left.values().removeIf(sentNanos -> attempt.sentNanos - sentNanos <= 0);
@@ -217,7 +226,7 @@ final class FailureDetector {
         asked.clear();
         reconnectedNanos.clear();
         priority = 0;
-        searchedMs = 0;
+        reconnects = 0;
     }
 
     private long msSince(long nanos) {

@@ -99,7 +99,7 @@ final class FailoverOutcomesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1, 6, 4", "1, 100, 106, 4", "3, 1, 6, 5", "3, 100, 106, 5"})
+    @CsvSource({"1, 1, 6, 5", "1, 100, 106, 5", "3, 1, 6, 5", "3, 100, 106, 5"})
     void callsOutlastNineSecondsOfSilence(int addresses, int calls, int maxRequests, int maxConnections) {
         LockServiceClient client = connectedClient(addresses, 0);
         fixture.network.all(ReplicaMode.SILENT);

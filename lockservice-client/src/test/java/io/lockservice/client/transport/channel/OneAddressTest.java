@@ -73,7 +73,7 @@ final class OneAddressTest {
 
     /** A slow response makes the client more patient than the time that a call waits for a connection. */
     @ParameterizedTest
-    @CsvSource({"1, 7", "300, 6", "450, 4", "700, 3", "1000, 3", "1500, 2"})
+    @CsvSource({"1, 6", "300, 6", "450, 5", "700, 4", "1000, 3", "1500, 2"})
     void aHolderGetsPastConnectionsThatDoNotOpen(int lastResponseMs, int unopened) {
         LockServiceClient client = client(A);
         Session session = fixture.session(client);
@@ -95,10 +95,10 @@ final class OneAddressTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1, 3, 3100",
-        "1, 5, 6100",
-        "450, 3, 4200",
-        "1000, 3, 5600",
+        "1, 3, 2600",
+        "1, 5, 5100",
+        "450, 3, 3800",
+        "1000, 3, 5200",
         "2000, 3, 7400",
         "4000, 0, 5200",
         "5200, 0, 5200",
@@ -110,6 +110,28 @@ final class OneAddressTest {
         hangAfterResponse(client, lastResponseMs, unopened);
         Future<Response> read = client.execute(READ);
         fixture.time.advanceMs(withinMs);
+        assertTrue(read.succeeded());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 300, 1_000, 2_000})
+    void aSlowResponseDoesNotKeepACallAtAReplicaWithoutLeader(int lastResponseMs) {
+        LockServiceClient client = client(A, B);
+        fixture.now(client.execute(READ));
+        respondOnceAfter(client, lastResponseMs);
+        fixture.network.replica(A, ReplicaMode.LEADERLESS);
+        Future<Response> read = client.execute(READ);
+        fixture.time.advanceMs(50);
+        assertTrue(read.succeeded());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {A, UNREACHABLE})
+    void theFirstCallTriesSixConnectionsWithinItsTimeout(String hung) {
+        LockServiceClient client = client(hung, hung, hung, hung, hung, B);
+        fixture.network.replica(A, ReplicaMode.SILENT);
+        Future<Response> read = client.execute(READ);
+        fixture.time.advanceMs(7_100);
         assertTrue(read.succeeded());
     }
 
@@ -347,7 +369,7 @@ final class OneAddressTest {
             client.execute(READ.withinMs(60_000));
         }
         fixture.time.advanceMs(59_000);
-        assertThat(proxy.dialled).isBetween(6, 22);
+        assertThat(proxy.dialled).isBetween(6, 13);
         assertThat(proxy.open).isLessThanOrEqualTo(2);
     }
 }

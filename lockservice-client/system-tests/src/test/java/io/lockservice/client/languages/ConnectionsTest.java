@@ -266,10 +266,10 @@ class ConnectionsTest {
     @FieldSource(SMALL)
     void aClientThatStartsOpensFewConnectionsBesideASlowHandshake(Language language) throws Exception {
         try (Balancer line = new Balancer(cell.urls()[0]);
-                Driver driver = new Driver(language, language.sources(), withTimeout(line.url(), 2, true))) {
+                Driver driver = new Driver(language, language.sources(), withTimeout(line.url(), 3, true))) {
             line.stallNewConnections();
             assertEquals("error unavailable", driver.ask("get", "/v1/whoami"));
-            assertTrue(line.accepted() <= 2, () -> line.accepted() + " connections");
+            assertTrue(line.accepted() <= 4, () -> line.accepted() + " connections");
         }
     }
 
