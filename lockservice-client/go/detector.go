@@ -14,7 +14,7 @@ const (
 	maxReconnect = 10 * time.Second
 	// The interval between reconnects doubles after this many reconnects, so that a fleet does not overload a slow cell.
 	fastReconnects = 2
-	// A replica that has no leader, or no longer accepts connections, has probably failed and is not just slow.
+	// A replica has probably failed if it has no leader, or has responded before but a new connection does not open.
 	fastReconnectsAfterFailure = 4
 	// A keep-alive gets the most reconnects, because its lease may expire.
 	fastReconnectsForKeepAlive = 6
@@ -101,8 +101,12 @@ func (d *failureDetector) suspect(a *attempt) {
 // probe returns where to send the call of this attempt as the next probe, or nil if no probe is due. A call with a
 // higher priority takes the search over. hasFailed is set if the replica has responded that it has no leader.
 func (d *failureDetector) probe(a *attempt, hasFailed bool) *replica {
-	waited := shorter(d.late(a), since(a.started))
-	if since(a.replica.heard.get()) < waited {
+	silence, waited := d.late(a), d.late(a)
+	if hasFailed {
+		// Slow responses do not delay the search after an error.
+		silence, waited = late, minReconnect
+	}
+	if since(a.replica.heard.get()) < silence {
 		return nil
 	}
 	d.suspect(a)
@@ -112,9 +116,6 @@ func (d *failureDetector) probe(a *attempt, hasFailed bool) *replica {
 	now, s := time.Now(), d.search
 	if s == nil || since(s.probed) > maxReconnect {
 		start := now.Add(-waited)
-		if hasFailed {
-			start = now.Add(-minReconnect)
-		}
 		s = &replicaSearch{a.priority(), 0, start, start, map[*replica]time.Time{}, map[*replica]time.Time{}}
 		d.search = s
 	}

@@ -15,7 +15,7 @@ const MAX_RECONNECT_MS = 10_000;
 
 /** The interval between reconnects doubles after this many reconnects, so that a fleet does not overload a slow cell. */
 const FAST_RECONNECTS = 2;
-/** A replica that has no leader, or no longer accepts connections, has probably failed and is not just slow. */
+/** A replica has probably failed if it has no leader, or has responded before but a new connection does not open. */
 const FAST_RECONNECTS_AFTER_FAILURE = 4;
 /** A keep-alive gets the most reconnects, because its lease may expire. */
 const FAST_RECONNECTS_FOR_KEEP_ALIVE = 6;
@@ -105,13 +105,15 @@ class FailureDetector {
      * @param {Attempt} late @param {boolean} hasFailed whether the replica has responded that it has no leader
      */
     probe(late, hasFailed) {
-        const waitedMs = Math.min(this.lateMs(late), late.elapsed());
-        if (late.replica.silenceMs() < waitedMs) return undefined;
+        // Slow responses do not delay the search after an error.
+        if (late.replica.silenceMs() < (hasFailed ? LATE_MS : this.lateMs(late))) return undefined;
         this.suspect(late);
         const [nowMs, order, overdueMs] = [performance.now(), this.#cell.inOrder(), this.overdueMs(late)];
         let search = this.#search;
-        if (!search || nowMs - search.probedMs > MAX_RECONNECT_MS)
-            search = this.#search = new Search(late.priority, nowMs - (hasFailed ? MIN_RECONNECT_MS : waitedMs));
+        if (!search || nowMs - search.probedMs > MAX_RECONNECT_MS) {
+            const waitedMs = hasFailed ? MIN_RECONNECT_MS : this.lateMs(late);
+            search = this.#search = new Search(late.priority, nowMs - waitedMs);
+        }
         if (late.priority > search.priority) [search.priority, search.asked] = [late.priority, new Set()];
         const asked = search.asked.add(late.replica);
         const unasked = order.find((each) => !asked.has(each));

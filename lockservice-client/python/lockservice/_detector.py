@@ -21,7 +21,7 @@ _MAX_RECONNECT_SECONDS = 10
 
 # The interval between reconnects doubles after this many reconnects, so that a fleet does not overload a slow cell.
 _FAST_RECONNECTS = 2
-# A replica that has no leader, or no longer accepts connections, has probably failed and is not just slow.
+# A replica has probably failed if it has no leader, or has responded before but a new connection does not open.
 _FAST_RECONNECTS_AFTER_FAILURE = 4
 # A keep-alive gets the most reconnects, because its lease may expire.
 _FAST_RECONNECTS_FOR_KEEP_ALIVE = 6
@@ -89,13 +89,14 @@ class FailureDetector:
 
         A call with a higher priority takes the search over. `has_failed` is set if the replica has no leader.
         """
-        waited = min(self.late(late), late.started.elapsed())
-        if replica.silence() < waited:
+        # Slow responses do not delay the search after an error.
+        if replica.silence() < (LATE_SECONDS if has_failed else self.late(late)):
             return None
         self.suspect(late, replica)
         now, search, overdue = time.monotonic(), self._search, self.overdue(late)
         if not search or now - search.probed > _MAX_RECONNECT_SECONDS:
-            search = self._search = _Search(late.priority, now - (_MIN_RECONNECT_SECONDS if has_failed else waited))
+            waited = _MIN_RECONNECT_SECONDS if has_failed else self.late(late)
+            search = self._search = _Search(late.priority, now - waited)
         if late.priority > search.priority:
             search.priority, search.asked = late.priority, {}
         asked = search.asked

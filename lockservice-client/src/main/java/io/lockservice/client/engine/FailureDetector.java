@@ -24,7 +24,7 @@ final class FailureDetector {
     /** The interval between reconnects doubles after this many reconnects, so that a fleet does not overload a slow cell. */
     private static final int FAST_RECONNECTS = 2;
 
-    /** A replica that has no leader, or no longer accepts connections, has probably failed and is not just slow. */
+    /** A replica has probably failed if it has no leader, or if it has responded before but a new connection does not open. */
     private static final int FAST_RECONNECTS_AFTER_FAILURE = 4;
 
     /** A keep-alive gets the most reconnects, because its lease may expire. */
@@ -122,12 +122,12 @@ final class FailureDetector {
      * search over.
      *
      * @param hasFailed whether the attempt has ended with an error that another replica behind its address may not have
-     * @param isConnecting whether the call is still waiting for a connection
+     * @param isConnecting whether the call's last failure was a connect timeout
      */
     @Nullable
     Address probe(Attempt late, boolean hasFailed, boolean isConnecting) {
-        long waitedMs = Math.min(lateMs(late), msSince(late.sentNanos));
-        if (silentMs(late.address) < waitedMs) {
+        // Slow responses do not delay the search after an error.
+        if (silentMs(late.address) < (hasFailed ? LATE_MS : lateMs(late))) {
             return null;
         }
         suspect(late);
@@ -135,8 +135,8 @@ final class FailureDetector {
         long nowNanos = failover.loop().elapsedNanos();
         if (asked.isEmpty() || msSince(probedNanos) > MAX_RECONNECT_MS) {
             endSearch();
-            probedNanos =
-                    connectedNanos = nowNanos - TimeUnit.MILLISECONDS.toNanos(hasFailed ? MIN_RECONNECT_MS : waitedMs);
+            long waitedMs = hasFailed ? MIN_RECONNECT_MS : lateMs(late);
+            probedNanos = connectedNanos = nowNanos - TimeUnit.MILLISECONDS.toNanos(waitedMs);
         }
         if (late.priority() > priority) {
             priority = late.priority();

@@ -120,9 +120,25 @@ final class OneAddressTest {
         fixture.now(client.execute(READ));
         respondOnceAfter(client, lastResponseMs);
         fixture.network.replica(A, ReplicaMode.LEADERLESS);
+        fixture.time.advanceMs(300);
         Future<Response> read = client.execute(READ);
         fixture.time.advanceMs(50);
         assertTrue(read.succeeded());
+    }
+
+    @Test
+    void errorsBetweenResponsesCostNoConnection() {
+        LockServiceClient client = client(A);
+        fixture.now(client.execute(READ));
+        for (int i = 0; i < 50; i++) {
+            fixture.network.replica(A, ReplicaMode.LEADERLESS);
+            Future<Response> read = client.execute(READ);
+            fixture.time.advanceMs(5);
+            fixture.network.replica(A, ReplicaMode.UP);
+            fixture.time.advanceMs(50);
+            assertTrue(read.succeeded());
+        }
+        assertEquals(1, proxy.dialled);
     }
 
     @ParameterizedTest
