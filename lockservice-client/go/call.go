@@ -26,6 +26,8 @@ const (
 	maxAttemptTimeout = 3 * time.Second
 	// After a busy replica has rejected a write, an attempt with less time would only risk that its outcome is unknown.
 	minWriteTime = time.Second
+	// A long poll is not late until this long after its wait. An idle fleet then opens few unnecessary connections.
+	latePoll = time.Second
 	// A call that is late or backs off checks this often whether it may be sent again.
 	checkInterval = 100 * time.Millisecond
 )
@@ -265,6 +267,9 @@ func (k *call) send(at *replica, isProbe bool) {
 	a := &attempt{replica: at, started: time.Now(), wait: k.Wait, timeout: k.attemptTimeout(), isProbe: isProbe}
 	a.isWrite, a.isKeepAlive, a.isStale = k.isWrite, k.isKeepAlive, strings.Contains(k.Path, "consistency=stale")
 	a.hold = k.Wait + shorter(time.Duration(k.template.ContentLength)*time.Second/bytesASecond, k.timeout/bodyShare)
+	if k.isPoll && k.Wait > 0 {
+		a.hold += longer(0, shorter(latePoll-k.cell.detector.late(a), a.timeout))
+	}
 	left := k.deadline - since(k.started)
 	if k.at != nil {
 		left, k.asks = k.timeout, false

@@ -105,6 +105,9 @@ func (d *failureDetector) probe(a *attempt, hasFailed bool) *replica {
 	if hasFailed {
 		// Slow responses do not delay the search after an error.
 		silence, waited = late, minReconnect
+	} else if a.wait > 0 {
+		// A long poll is late only after an extra delay, which counts toward the first reconnect.
+		waited += a.hold - a.wait
 	}
 	if since(a.replica.heard.get()) < silence {
 		return nil

@@ -25,6 +25,9 @@ const MAX_ATTEMPT_TIMEOUT_MS = 3_000;
 /** After a busy replica has rejected a write, an attempt with less time would only risk that its outcome is unknown. */
 const MIN_WRITE_MS = 1_000;
 
+/** A long poll is not late until this long after its wait. An idle fleet then opens few unnecessary connections. */
+const LATE_POLL_MS = 1_000;
+
 /** A call that is late or backs off checks this often whether it may be sent again. */
 const CHECK_MS = 100;
 
@@ -204,7 +207,9 @@ class Call {
         Object.assign(attempt, { waitMs, holdMs, timeoutMs: this.#attemptTimeoutMs, isKeepAlive, isStale });
         attempt.isWrite = this.#isWrite;
         attempt.priority = isKeepAlive ? 2 : Number(!this.#isWrite);
-        this.#dueMs = this.#nowMs() + holdMs + this.#cell.detector.lateMs(attempt);
+        const lateMs = this.#cell.detector.lateMs(attempt);
+        if (isPoll && waitMs > 0) attempt.holdMs += Math.max(0, Math.min(LATE_POLL_MS - lateMs, attempt.timeoutMs));
+        this.#dueMs = this.#nowMs() + attempt.holdMs + lateMs;
         [this.#asks, this.#retry] = [!at, undefined];
         this.#askedInRound.add(replica);
         const what = { ...this.#request, headers: { ...this.#request.headers } };

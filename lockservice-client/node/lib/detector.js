@@ -111,8 +111,9 @@ class FailureDetector {
         const [nowMs, order, overdueMs] = [performance.now(), this.#cell.inOrder(), this.overdueMs(late)];
         let search = this.#search;
         if (!search || nowMs - search.probedMs > MAX_RECONNECT_MS) {
-            const waitedMs = hasFailed ? MIN_RECONNECT_MS : this.lateMs(late);
-            search = this.#search = new Search(late.priority, nowMs - waitedMs);
+            // A long poll is late only after an extra delay, which counts toward the first reconnect.
+            const waitedMs = this.lateMs(late) + (late.waitMs > 0 ? late.holdMs - late.waitMs : 0);
+            search = this.#search = new Search(late.priority, nowMs - (hasFailed ? MIN_RECONNECT_MS : waitedMs));
         }
         if (late.priority > search.priority) [search.priority, search.asked] = [late.priority, new Set()];
         const asked = search.asked.add(late.replica);

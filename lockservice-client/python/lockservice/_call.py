@@ -36,6 +36,9 @@ _MAX_ATTEMPT_TIMEOUT_SECONDS = 3
 # After a busy replica has rejected a write, an attempt with less time would only risk that its outcome is unknown.
 _MIN_WRITE_SECONDS = 1
 
+# A long poll is not late until this long after its wait. An idle fleet then opens few unnecessary connections.
+_LATE_POLL_SECONDS = 1
+
 # A call that is late or backs off checks this often whether it may be sent again. Each check wakes a thread, so a call
 # that is very late checks less often.
 _CHECK_SECONDS = 0.1
@@ -227,6 +230,8 @@ class Call:
             self._wait = 0
         attempt = self._attempt_at(replica)
         attempt.is_probe, attempt.is_write = is_probe, self._is_write
+        if self._timing.is_poll and self._wait:
+            attempt.hold += max(0, min(_LATE_POLL_SECONDS - self._detector.late(attempt), attempt.timeout))
         if len(self._open) >= _MAX_OPEN_ATTEMPTS:
             # The oldest attempt is the first to get its response on a slow link.
             self._abandon(list(self._open)[1])

@@ -95,8 +95,9 @@ class FailureDetector:
         self.suspect(late, replica)
         now, search, overdue = time.monotonic(), self._search, self.overdue(late)
         if not search or now - search.probed > _MAX_RECONNECT_SECONDS:
-            waited = _MIN_RECONNECT_SECONDS if has_failed else self.late(late)
-            search = self._search = _Search(late.priority, now - waited)
+            # A long poll is late only after an extra delay, which counts toward the first reconnect.
+            waited = self.late(late) + (late.hold - late.wait if late.wait else 0)
+            search = self._search = _Search(late.priority, now - (_MIN_RECONNECT_SECONDS if has_failed else waited))
         if late.priority > search.priority:
             search.priority, search.asked = late.priority, {}
         asked = search.asked
