@@ -6,6 +6,7 @@ import io.lockservice.client.credentials.Renewal;
 import io.lockservice.client.engine.Attempts;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.engine.Settings;
+import io.lockservice.client.internal.ClientClosedException;
 import io.lockservice.client.internal.Closing;
 import io.lockservice.client.internal.DaemonThreads;
 import io.lockservice.client.internal.HostLookups;
@@ -228,7 +229,7 @@ public final class LockServiceClient implements AutoCloseable {
     public Future<Session> openSession(SessionOptions sessionOptions) {
         return loop.call(() -> {
             if (closed) {
-                return Future.failedFuture(new IllegalStateException("this client is closed"));
+                return Future.failedFuture(new ClientClosedException());
             }
             ApiCall<SessionApi.Opened> open = sessionOptions.toOpenSessionCall(host.get());
             Future<Session> opening = failover.start(open.operation())
@@ -488,7 +489,7 @@ public final class LockServiceClient implements AutoCloseable {
      */
     public void checkOpen() {
         if (shutdownPromise.get() != null) {
-            throw new IllegalStateException("this client is closed");
+            throw new ClientClosedException();
         }
     }
 

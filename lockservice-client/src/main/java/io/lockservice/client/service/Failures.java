@@ -15,6 +15,7 @@ import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Problems;
 import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.internal.ClientClosedException;
 import io.lockservice.client.internal.Finality;
 import io.vertx.core.Future;
 import java.util.List;
@@ -77,6 +78,9 @@ final class Failures {
         }
         if (failure instanceof Busy busy) {
             return busy(String.valueOf(busy.getMessage()), busy.name, busy.refusal);
+        }
+        if (failure instanceof ClientClosedException) {
+            return translated(closed());
         }
         if (!(failure instanceof LockServiceException said)) {
             return failure;

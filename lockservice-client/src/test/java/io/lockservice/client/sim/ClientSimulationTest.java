@@ -45,6 +45,11 @@ class ClientSimulationTest {
         passed(880_420, Run.of(880_420));
     }
 
+    @Test
+    void aWatchThatStartsWhileItsClientClosesFailsWithACellException() {
+        passed(990_527, Run.of(990_527));
+    }
+
     /** Only late answers bring a grant without time to use it, or a new leader while a watch asks for the last one. */
     @ParameterizedTest
     @EnumSource(names = {"SERVICE_LOCK", "SERVICE_LEADER_WATCH"})
