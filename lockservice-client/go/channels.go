@@ -119,6 +119,12 @@ func (s *channels) result(ended *race, isKeepAlive bool) (*channel, error) {
 	return s.usable(isKeepAlive), ended.err
 }
 
+func (s *channels) isOpening() bool {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.race != nil
+}
+
 // reconnect opens a further connection beside the channel. It opens one beside an unfinished handshake only if isUrgent.
 func (s *channels) reconnect(isUrgent bool) {
 	s.mutex.Lock()

@@ -167,7 +167,7 @@ func (d *failureDetector) reconnect(a *attempt, hasFailed bool, reconnects int, 
 	first, fast := 2*d.responseTime(), fastReconnects
 	if hasFailed {
 		first, fast = 0, fastReconnectsAfterFailure
-	} else if !a.isSent.Load() && !a.replica.heard.get().IsZero() {
+	} else if a.replica.isConnecting(a) && !a.replica.heard.get().IsZero() {
 		fast = fastReconnectsAfterFailure
 	}
 	if a.isKeepAlive {

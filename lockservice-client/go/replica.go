@@ -52,6 +52,11 @@ func (r *replica) served(a *attempt) {
 	}
 }
 
+// isConnecting reports whether a new connection has not opened yet, even if a was sent on an older connection.
+func (r *replica) isConnecting(a *attempt) bool {
+	return !a.isSent.Load() || r.channels.isOpening()
+}
+
 // reconnect lets further attempts use new connections.
 func (r *replica) reconnect(isUrgent bool) {
 	r.dialer.turn.Add(1)

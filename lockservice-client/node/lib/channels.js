@@ -86,9 +86,13 @@ class Channels {
         else exchange.byHttp();
     }
 
+    isOpening() {
+        return this.#race.length > 0;
+    }
+
     /** Opens a further connection beside the channel. @param {boolean} isUrgent whether to open one even beside an unfinished handshake */
     reconnect(isUrgent) {
-        if (this.#race.length > 0 ? isUrgent : this.current?.isRetired === false) this.#open();
+        if (this.isOpening() ? isUrgent : this.current?.isRetired === false) this.#open();
     }
 
     /** Keeps a channel that has served a call, because it was only busy. @param {Channel | undefined} served none stands for plain HTTP */

@@ -155,7 +155,7 @@ class FailureDetector {
             );
             return Math.max(minMs, Math.min(usualMs, this.overdueMs(late), MAX_RECONNECT_MS / 2));
         }
-        const isBroken = hasFailed || (!late.isSent && late.replica.silenceMs() < Infinity);
+        const isBroken = hasFailed || (late.replica.isConnecting(late) && late.replica.silenceMs() < Infinity);
         const fast = isBroken ? FAST_RECONNECTS_AFTER_FAILURE : FAST_RECONNECTS;
         const doublings = reconnects + 1 - (late.isKeepAlive ? FAST_RECONNECTS_FOR_KEEP_ALIVE : fast);
         return Math.max(minMs, Math.min(minMs * 2 ** doublings, MAX_RECONNECT_MS));

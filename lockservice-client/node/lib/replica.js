@@ -51,6 +51,14 @@ class Replica {
         this.#pool.close();
     }
 
+    /**
+     * Whether a new connection has not opened yet, even if this attempt was sent on an older connection.
+     * @param {import('./attempt.js').Attempt} attempt
+     */
+    isConnecting(attempt) {
+        return !attempt.isSent || this.#channels?.isOpening() === true;
+    }
+
     latestChannel() {
         return this.#channels?.current;
     }

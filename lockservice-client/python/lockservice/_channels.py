@@ -75,8 +75,12 @@ class Channels:
         return self.loop.is_stalled() or now < self._thin_until or (now < self._http_until and not self._usable())
 
     @property
+    def is_opening(self) -> bool:
+        return bool(self._race)
+
+    @property
     def needs_confirmation(self) -> bool:
-        return bool(self._race) or (self._http_for > 0 and not self._http_works)
+        return self.is_opening or (self._http_for > 0 and not self._http_works)
 
     def _usable(self, attempt: Attempt | None = None) -> Channel | None:
         """Only keep-alives go on with a former token, so that a renewal costs no lock while handshakes are slow."""

@@ -131,7 +131,7 @@ class FailureDetector:
             slow = 0 if has_failed else 2 * self.round_trip
             usual = max(slow, LATE_SECONDS + _MIN_RECONNECT_SECONDS if late.is_keep_alive else 0)
             return max(least, min(usual, self.overdue(late), _MAX_RECONNECT_SECONDS / 2))
-        is_broken = has_failed or (not late.is_sent and replica.silence() < math.inf)
+        is_broken = has_failed or (replica.is_connecting(late) and replica.silence() < math.inf)
         fast = _FAST_RECONNECTS_AFTER_FAILURE if is_broken else _FAST_RECONNECTS
         doublings = reconnects + 1 - (_FAST_RECONNECTS_FOR_KEEP_ALIVE if late.is_keep_alive else fast)
         # The limit of the exponent prevents an overflow in a long outage.

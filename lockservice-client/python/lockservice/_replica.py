@@ -50,6 +50,11 @@ class Replica:
         channels = self._channels.existing()
         return bool(channels and not channels.needs_http)
 
+    def is_connecting(self, attempt: Attempt) -> bool:
+        """Whether a new connection has not opened yet, even if this attempt was sent on an older connection."""
+        channels = self._channels.existing()
+        return not attempt.is_sent or bool(channels and channels.is_opening)
+
     def latest_channel(self) -> Channel | None:
         channels = self._channels.existing()
         return channels.current if channels else None

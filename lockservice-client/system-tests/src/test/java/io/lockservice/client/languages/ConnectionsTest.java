@@ -273,6 +273,25 @@ class ConnectionsTest {
         }
     }
 
+    /** Most calls wait on the old connection. If one of them is the probe, the search must keep its schedule. */
+    @ParameterizedTest
+    @FieldSource(SMALL)
+    void aBusyClientReconnectsWithEachOfItsFirstProbes(Language language) throws Exception {
+        try (Balancer line = new Balancer(cell.urls()[0]);
+                Driver driver = new Driver(language, language.sources(), settings(line.url(), LONG, true))) {
+            driver.ask("get", "/v1/whoami");
+            int connections = line.accepted();
+            int attempts = further(driver);
+            line.stallNewConnections();
+            line.dropReplies();
+            for (int i = 0; i < 30; i++) {
+                driver.send("get", "/v1/whoami");
+            }
+            until("seven reconnects", () -> line.accepted() >= connections + 7);
+            assertTrue(further(driver) - attempts <= line.accepted() - connections + 1, driver::toString);
+        }
+    }
+
     /** Each read overtakes the writes, as if a proxy had sent the writes to an unresponsive replica. */
     @Test
     void writesThatWaitForADiskAreRepeatedOneAtATime() throws Exception {
