@@ -35,4 +35,9 @@ public final class Backoff {
     public static System.Logger.Level logLevel(int failures) {
         return Integer.bitCount(failures) == 1 ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG;
     }
+
+    /** {@code delayMs}, limited to the longest pause. */
+    public long cap(long delayMs) {
+        return Math.min(capMs, delayMs);
+    }
 }

@@ -1,6 +1,7 @@
 package io.lockservice.client.engine;
 
 import io.lockservice.api.ProblemCode;
+import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.NoLeaderException;
@@ -74,7 +75,7 @@ public final class Attempts {
     private final List<Attempt> open = new ArrayList<>(1);
     private final Set<Address> askedInRound = new HashSet<>();
     private final Set<Address> untrusted = new HashSet<>();
-    private final long maxPauseMs;
+    private final Backoff pauses;
 
     /** For a long poll that reads: the cell whose revision it names. Otherwise empty. */
     private final String polledCellId;
@@ -134,7 +135,7 @@ public final class Attempts {
         this.resent = operation.timing().once() ? null : operation;
         this.key = key;
         this.headers = headers;
-        this.maxPauseMs = failover.maxPauseMs(operation);
+        this.pauses = failover.pauses(operation);
         this.polledCellId = operation.timing().lane() == Lane.WAIT && !operation.isWrite() ? failover.cellId() : "";
         this.startNanos = loop.elapsedNanos();
         Long earlierNanos = operation.timing().firstSentNanos();
@@ -232,7 +233,7 @@ public final class Attempts {
         if (beyondFirstRound > 0 && open.isEmpty()) {
             failover.retries().connection().metOutage(lastFailure);
         }
-        long pauseMs = beyondFirstRound > 0 ? Math.min(maxPauseMs, failover.outagePauseMs(beyondFirstRound)) : 0;
+        long pauseMs = beyondFirstRound > 0 ? pauses.cap(failover.outagePauseMs(beyondFirstRound)) : 0;
         pauseMs = Math.max(atLeastMs, failover.cell().pauseMs(pauseMs));
         if (leftMs() <= LAST_MOMENT_MS || operation.timing().once() || isRefusedByAll()) {
             endWith(this::giveUp);
@@ -244,7 +245,7 @@ public final class Attempts {
         } else if (isStillConnecting()) {
             retry(attempt);
         } else {
-            pause(attempt, attempt.isKeepAlive() ? Math.min(maxPauseMs, pauseMs) : pauseMs, atLeastMs > 0);
+            pause(attempt, attempt.isKeepAlive() ? pauses.cap(pauseMs) : pauseMs, atLeastMs > 0);
         }
     }
 

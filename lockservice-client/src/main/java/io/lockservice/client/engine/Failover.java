@@ -334,10 +334,10 @@ public final class Failover {
         return detector;
     }
 
-    long maxPauseMs(Operation operation) {
+    Backoff pauses(Operation operation) {
         long capMs =
                 operation.timing().maxBackoffMs() > 0 ? operation.timing().maxBackoffMs() : settings.maxBackoffMs();
-        return Math.max(FIRST_PAUSE_MS, Math.min(capMs, settings.maxBackoffMs()));
+        return new Backoff(FIRST_PAUSE_MS, Math.min(capMs, settings.maxBackoffMs()), random);
     }
 
     long withinMs(Operation operation) {
