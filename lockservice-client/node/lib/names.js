@@ -64,7 +64,7 @@ function wayTo(address, turn = 0) {
         );
     };
     const port = Number(address.port || (address.protocol === 'https:' ? 443 : 80));
-    // Node 18 would try only the first address of a name, which for localhost is often the wrong one.
+    // A program may disable this option globally, but the first address of localhost is often the wrong address.
     return { host: hostOf(address), port, lookup, autoSelectFamily: true };
 }
 

@@ -1,5 +1,5 @@
 'use strict';
-// The text messages of a channel, by RFC 6455. Node 18 has no WebSocket, and that of later versions takes no certificate.
+// The text messages of a channel, by RFC 6455. Node's built-in WebSocket does not accept a client certificate.
 
 const { createHash, randomBytes } = require('node:crypto');
 
