@@ -174,6 +174,7 @@ jobs:
     environment: release
     steps:
       - *checkout
+      - *micromamba
       - run: config/packages/release --image
         env:
           PROJECT_URL: ${{ github.server_url }}/${{ github.repository }}

@@ -90,7 +90,7 @@ public enum Language {
         return program;
     }
 
-    /** Python and Node come from the directory in the variable OLDEST_RUNTIMES, if that is set. No tool may download anything. */
+    /** Python comes from the directory in the variable OLDEST_RUNTIMES, if that is set. No tool may download anything. */
     public static ProcessBuilder program(List<String> command, Map<String, String> variables) {
         ProcessBuilder program = new ProcessBuilder(command).redirectErrorStream(true);
         Map<String, String> environment = program.environment();
