@@ -77,34 +77,35 @@
     <archunit.version>1.5.1</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <curator.version>5.9.0</curator.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <grpc.version>1.85.1</grpc.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <grpc.version>1.86.0</grpc.version>
     <jackson.version>2.23.1</jackson.version>
-    <japicmp.version>0.27.0</japicmp.version>
-    <java-diff-utils.version>4.15</java-diff-utils.version>
-    <jmustache.version>1.16</jmustache.version>
+    <japicmp.version>1.1.0</japicmp.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
+    <jmustache.version>1.17</jmustache.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <micrometer.version>1.18.1</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
-    <nimbus.version>10.10</nimbus.version>
+    <nimbus.version>10.11.2</nimbus.version>
     <nullaway.version>0.14.4</nullaway.version>
-    <h2.version>2.5.252</h2.version>
-    <opentelemetry.version>1.66.0</opentelemetry.version>
+    <h2.version>2.6.260</h2.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- What Spring Integration brings along. -->
     <reactor.version>3.8.10</reactor.version>
-    <shedlock.version>7.10.1</shedlock.version>
+    <shedlock.version>7.12.0</shedlock.version>
     <!-- The newest of the contract tests that is published; they fit every 7.x. -->
     <shedlock-tests.version>6.6.1</shedlock-tests.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <!-- Of the same generation as Spring Integration: both are for Spring Framework 7.0. -->
-    <spring-boot.version>4.0.10</spring-boot.version>
+    <!-- The last generation that has the interfaces which the starter needs for Spring Boot 3.5. The other Spring libraries match it. -->
+    <spring-boot.version>4.1.4</spring-boot.version>
     <spring-cloud.version>5.0.5</spring-cloud.version>
     <spring-integration.version>7.1.4</spring-integration.version>
     <stork.version>2.7.9</stork.version>
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.4</vertx.version>
+    <!-- The ZooKeeper port implements the protocol of 3.9, and its tests compare it with that server. -->
     <zookeeper.version>3.9.7</zookeeper.version>
   </properties>
 
@@ -305,7 +306,7 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.7.2-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -350,7 +351,7 @@
                   <message>lockservice builds with JDK 17 or newer: set JAVA_HOME to one.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <requirePluginVersions/>
@@ -503,22 +504,22 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -604,17 +605,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <excludedGroups>${tests.left.out}</excludedGroups>
             <forkCount>${forks}</forkCount>
@@ -648,7 +649,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <excludedGroups>${tests.left.out}</excludedGroups>
             <argLine>${tests.jvm}</argLine>
@@ -667,7 +668,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
         <plugin>
           <groupId>de.thetaphi</groupId>
@@ -677,12 +678,12 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.8.0</version>
+          <version>1.10.2</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>

@@ -13,10 +13,6 @@ updates:
     exclude-paths: [lockservice-client/spring-boot-starter/boot-3/**]
     ignore:
       - dependency-name: io.lockservice:*
-      # Later versions need a JDK after 17.
-      - dependency-name: com.google.errorprone:error_prone_core
-      - dependency-name: io.micronaut.platform:*
-        update-types: ['version-update:semver-major']
       # MapDB is built for these.
       - dependency-name: org.eclipse.collections:*
       - dependency-name: org.jetbrains.kotlin:*
@@ -40,8 +36,10 @@ updates:
     groups:
       node: {patterns: ['*']}
     ignore:
-      # The types and linters must fit Node 18.
-      - dependency-name: '*'
+      # The types describe the oldest supported Node, and typescript-eslint does not support TypeScript 7.
+      - dependency-name: '@types/node'
+        update-types: ['version-update:semver-major']
+      - dependency-name: typescript
         update-types: ['version-update:semver-major']
 
   - package-ecosystem: pip

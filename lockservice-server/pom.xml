@@ -119,7 +119,7 @@
     <dependency>
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>
-      <version>1.15.0</version>
+      <version>1.17.1</version>
       <scope>runtime</scope>
     </dependency>
     <!-- For SocketTransport in the runnable jar. The test kit uses Java's sockets, so that an application has only one version of Netty. -->
@@ -180,7 +180,7 @@
     <dependency>
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>
-      <version>2.0.8</version>
+      <version>3.0.9</version>
       <scope>test</scope>
       <exclusions>
         <!-- MapDB's libraries bring another version. -->
@@ -194,7 +194,7 @@
     <dependency>
       <groupId>com.deque.html.axe-core</groupId>
       <artifactId>selenium</artifactId>
-      <version>4.10.2</version>
+      <version>4.14.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>

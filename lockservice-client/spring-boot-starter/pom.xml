@@ -19,8 +19,7 @@
     <module.name>io.lockservice.spring.boot</module.name>
     <starter.package>io.lockservice.spring.boot</starter.package>
     <!-- What this Spring Boot chooses, instead of what the client's adapters are built with. -->
-    <micrometer.version>1.16.10</micrometer.version>
-    <spring-integration.version>7.0.9</spring-integration.version>
+    <micrometer.version>1.17.4</micrometer.version>
   </properties>
 
   <dependencyManagement>

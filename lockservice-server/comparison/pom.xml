@@ -29,7 +29,7 @@
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-grpc</artifactId>
-        <version>5.1.2</version>
+        <version>5.2.4</version>
         <exclusions>
           <exclusion>
             <groupId>io.grpc</groupId>

@@ -67,7 +67,7 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-      <version>42.7.8</version>
+      <version>42.7.15</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -119,7 +119,7 @@
         <dependency>
           <groupId>org.apache.dubbo</groupId>
           <artifactId>dubbo</artifactId>
-          <version>3.3.6</version>
+          <version>3.3.8</version>
           <scope>test</scope>
         </dependency>
         <!-- Dubbo reaches ZooKeeper through it, but does not bring it along. -->

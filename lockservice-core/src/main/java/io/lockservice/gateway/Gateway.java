@@ -211,6 +211,7 @@ public final class Gateway {
         accept(callId, read, true, orderingKey, timeoutMs, nowNanos, nowNanos);
     }
 
+    @SuppressWarnings("ReferenceEquality") // An unchanged request is the same object.
     private void accept(
             long callId,
             ClientCall clientCall,

@@ -4,6 +4,7 @@ import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +88,7 @@ public final class Value {
             commands.add(in.bytes());
         }
         in.expectEnd();
-        return commands;
+        return Collections.unmodifiableList(commands);
     }
 
     @Override

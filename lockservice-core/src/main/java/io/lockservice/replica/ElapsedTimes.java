@@ -150,6 +150,7 @@ final class ElapsedTimes implements Elapsed {
     }
 
     /** Adds to a reply what only this replica knows: how long locks have been held, and how long a lock-delay still lasts. */
+    @SuppressWarnings("ReferenceEquality") // Unchanged extras are the same object.
     Reply complete(Reply reply) {
         if (reply instanceof Reply.Failed failed) {
             Problem problem = failed.problem();

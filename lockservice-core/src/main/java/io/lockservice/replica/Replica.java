@@ -677,6 +677,7 @@ public final class Replica {
     }
 
     /** What consensus needs from the replica. */
+    @SuppressWarnings("ReferenceEquality") // Reuses the result for the same message object.
     private final class ConsensusHost implements PaxosHost {
         private Message.@Nullable Consensus lastSent;
 

@@ -153,6 +153,10 @@ class BootstrapTest {
 
     @Test
     void theFirstListedReplicaFoundsTheCellOnceAllAreRunning() {
+        foundCell();
+    }
+
+    private void foundCell() {
         start(1, 11);
         start(2, 22);
         run();
@@ -239,7 +243,7 @@ class BootstrapTest {
 
     @Test
     void aFounderThatLostItsDataFoundsNoSecondCell() {
-        theFirstListedReplicaFoundsTheCellOnceAllAreRunning();
+        foundCell();
         Replica wiped = start(1, 12);
         Replica other = start(2, 23);
         run();

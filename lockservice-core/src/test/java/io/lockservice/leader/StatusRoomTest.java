@@ -33,7 +33,7 @@ final class StatusRoomTest {
     private LeadingAlone leader = new LeadingAlone();
     private int keys;
 
-    private enum Full {
+    enum Full {
         HEAP(null),
         DISK(null),
         NODES(Setting.QUOTAS_NODES),

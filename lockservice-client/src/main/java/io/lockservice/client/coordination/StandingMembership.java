@@ -129,6 +129,7 @@ public final class StandingMembership implements AutoCloseable {
                 }));
     }
 
+    @SuppressWarnings("ReferenceEquality") // Detects an update during the call.
     private void onJoined(Membership joined, Buffer sentData) {
         failures = 0;
         membership = joined;

@@ -57,7 +57,7 @@ public final class Closing {
     /**
      * Closes on {@code loop}.
      *
-     * @param patienceMs see {@link Retries#patienceMs}
+     * @param patienceMs see {@link ConnectionState#patienceMs}
      * @param isDaemon whether the loop runs on a daemon thread of the client. A program's own Vert.x keeps the JVM running itself
      */
     public Closing(WatchedLoop loop, long timeoutMs, LongSupplier patienceMs, boolean isDaemon) {

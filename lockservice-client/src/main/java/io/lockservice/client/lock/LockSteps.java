@@ -52,7 +52,7 @@ public final class LockSteps {
         return Step.committedBy(new Release(lock));
     }
 
-    private interface LockCommitter extends Committer {
+    interface LockCommitter extends Committer {
         @Override
         default Pending<TransactionResult> commit(Transaction transaction, Session session) {
             try {

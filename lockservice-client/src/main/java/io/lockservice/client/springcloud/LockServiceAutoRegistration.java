@@ -57,6 +57,7 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
      * may listen on a different port.
      */
     @Override
+    @SuppressWarnings("ReferenceEquality") // Ignores the events of other contexts.
     public void onApplicationEvent(WebServerInitializedEvent event) {
         if (event.getApplicationContext() == getContext()) {
             stop();
@@ -84,6 +85,7 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
      * sent to a closed port.
      */
     @EventListener
+    @SuppressWarnings("ReferenceEquality") // Ignores the events of other contexts.
     void onContextClosed(ContextClosedEvent event) {
         if (event.getApplicationContext() == getContext()) {
             stop();
@@ -92,6 +94,7 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
 
     /** Deregisters the application when its context stops. A context that is only paused keeps its web server, and so stays registered. */
     @EventListener
+    @SuppressWarnings("ReferenceEquality") // Ignores the events of other contexts.
     void onContextStopped(ContextStoppedEvent event) {
         if (event.getApplicationContext() == getContext() && !(event instanceof ContextPausedEvent)) {
             stop();

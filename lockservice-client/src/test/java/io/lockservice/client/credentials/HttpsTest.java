@@ -46,7 +46,7 @@ class HttpsTest {
     private static final Operation READ = Operation.get("/v1/cell").onlyOnce();
     private static final Operation WRITE = Operation.put("/v1/files/ls/local/x").onlyOnce();
 
-    private enum Way {
+    enum Way {
         CHANNEL,
         HTTP,
         SOCKETS

@@ -59,6 +59,7 @@ final class StoppedCandidate implements Candidate {
     @Override
     public void revoked() {}
 
+    @SuppressWarnings("InterruptedInCatchBlock") // The candidate continues after an interrupt.
     private int write(String sequencer) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(guarded)
                 .header("Lockservice-Sequencer", sequencer)

@@ -35,6 +35,7 @@ final class KitLoader extends URLClassLoader {
         super("lockservice-testkit", new URL[] {unpack("cell.jar", directory)}, getPlatformClassLoader());
     }
 
+    @SuppressWarnings("ReferenceEquality") // A proxy equals only itself.
     static TestCell start(
             int replicas, Duration leaderLease, boolean isSecured, Map<String, Long> settings, boolean lastsUntilExit) {
         KitLoader own = get();

@@ -218,6 +218,7 @@ public final class Inboxes implements Table {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // Reuses the result for the same notice object.
     private Shared share(SessionEvent.Notice notice) {
         Shared shared = last != null && last.uses > 0 && last.notice == notice ? last : notices.get(notice);
         if (shared == null) {
@@ -338,6 +339,7 @@ public final class Inboxes implements Table {
                 .value();
     }
 
+    @SuppressWarnings("ReferenceEquality") // Reuses the result for the same notice object.
     private WireWriter encoded(SessionEvent.Notice notice) {
         if (notice != encodedNotice) {
             lastEncoded.clear();

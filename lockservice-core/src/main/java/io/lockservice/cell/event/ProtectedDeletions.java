@@ -43,7 +43,7 @@ public final class ProtectedDeletions {
     /** Selects the events after a position that a later deletion hides from a reader, whom the ACLs of {@code admits} list. */
     public Predicate<Event> hiding(EventPosition after, Predicate<String> admits, AclRules rules) {
         return new Predicate<>() {
-            /** Most reads want no event at all, and need not pay for this. */
+            // Most reads want no event at all, and need not pay for this.
             private @Nullable Map<Long, Long> hiddenBefore;
 
             @Override

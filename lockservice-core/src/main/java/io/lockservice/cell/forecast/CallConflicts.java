@@ -136,6 +136,7 @@ public final class CallConflicts {
     }
 
     /** What an action depends on beyond the scope of its operation. */
+    @SuppressWarnings("ReferenceEquality") // Two calls may have equal requests.
     private boolean dependsOnOthers(Action action, Operation operation, ClientCall call) {
         return switch (action) {
             case DELETE -> changing.isAboveDeletion(operation.node());

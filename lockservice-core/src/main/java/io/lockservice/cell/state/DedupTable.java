@@ -172,6 +172,7 @@ public final class DedupTable {
                 lock.placeOf(Check.present(call.session(), "only a session waits")), "a queued call has a place");
     }
 
+    @SuppressWarnings("ReferenceEquality") // Reuses the result for the same reply object.
     private Outcome decided(Reply reply) {
         Outcome.Final outcome = latest;
         if (outcome == null || latestReply != reply) {

@@ -371,6 +371,7 @@ public final class Execution {
         };
     }
 
+    @SuppressWarnings("ReferenceEquality") // An unchanged request is the same object.
     private Reply writeFile(Request.WriteFile file, ClientCall call, Change change) {
         Problem tooLarge = file == call.request() ? null : sizes.refusal(file.content(), change);
         if (tooLarge != null) {

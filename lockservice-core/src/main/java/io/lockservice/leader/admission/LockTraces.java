@@ -11,6 +11,7 @@ final class LockTraces {
     private LockTraces() {}
 
     /** The call as it goes into the log. It is the same call unless it belongs to a trace and acquires locks. */
+    @SuppressWarnings("ReferenceEquality") // An unchanged request is the same object.
     static ClientCall noted(ClientCall call) {
         TraceId trace = call.trace();
         Request request = trace == null ? call.request() : noted(call.request(), trace);

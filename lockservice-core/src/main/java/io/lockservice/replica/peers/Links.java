@@ -5,6 +5,7 @@ import io.lockservice.log.Configuration;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Lines;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -206,7 +207,7 @@ public final class Links implements Lines {
             }
         });
         reached.removeIf(other -> other == self || reportsFault(other));
-        return reached;
+        return Collections.unmodifiableList(reached);
     }
 
     private boolean reportsFault(int id) {

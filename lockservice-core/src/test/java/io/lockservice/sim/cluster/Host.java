@@ -467,6 +467,7 @@ public final class Host {
     }
 
     /** Wakes the replica when it needs its next step, as the server's timer does. */
+    @SuppressWarnings("ReferenceEquality") // Detects a restart of the replica.
     private void setAlarm(Subject now) {
         long alarm = ++alarms;
         around.scheduler.after(clock.trueDuration(now.dueNanos() - localNow()), () -> {
@@ -511,6 +512,7 @@ public final class Host {
     }
 
     /** A new id reaches the disk a little later, as in the server. */
+    @SuppressWarnings("ReferenceEquality") // Detects a restart of the replica.
     private void noticeCellId(Subject now) {
         CellId id = now.cellId();
         if (!id.equals(sentId)) {

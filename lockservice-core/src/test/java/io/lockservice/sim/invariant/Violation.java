@@ -20,6 +20,7 @@ public final class Violation extends RuntimeException {
     }
 
     /** Throws a violation if {@code condition} is false. */
+    @SuppressWarnings("AnnotateFormatMethod") // The format annotation would need another dependency.
     public static void unless(boolean condition, Class<?> invariant, String detail, @Nullable Object... numbers) {
         if (!condition) {
             throw new Violation(invariant, String.format(java.util.Locale.ROOT, detail, numbers));

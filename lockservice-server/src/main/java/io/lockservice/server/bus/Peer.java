@@ -327,6 +327,7 @@ final class Peer {
      * A description of the failure, including its first cause if that adds something, such as the reason for a failed
      * handshake.
      */
+    @SuppressWarnings("ReferenceEquality") // An exception can be its own cause.
     private static String reason(AsyncResult<Void> outcome) {
         Throwable failure = outcome.cause();
         if (failure instanceof ClosedChannelException) {

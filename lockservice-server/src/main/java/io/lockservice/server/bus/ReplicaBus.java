@@ -336,6 +336,7 @@ public final class ReplicaBus implements PeerLink {
         return System.nanoTime() / 1_000_000;
     }
 
+    @SuppressWarnings("ReferenceEquality") // Reuses the encoding of the same message object.
     private byte[] encoded(Message message, int version) {
         if (message != encodedMessage || version != encodedVersion) {
             scratch.clear();

@@ -43,6 +43,7 @@ final class ServiceRecordCache {
     }
 
     /** The service with this folded label. */
+    @SuppressWarnings("ReferenceEquality") // Reuses the records of the same object.
     ServiceRecords of(String label) {
         List<Registered> now = registered.apply(label);
         if (now.isEmpty()) {

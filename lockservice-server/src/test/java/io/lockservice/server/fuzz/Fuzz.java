@@ -31,8 +31,6 @@ public final class Fuzz {
     /** The first run of a piece of code also loads classes, so only the best run counts. */
     private static final int RUNS = 4;
 
-    private static final String REPEAT = "repeat it: .ci/test '%s' -Dfuzz.inputs=1 -Dfuzz.seed=%s";
-
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     /** Parses an input. What it throws is a refusal or a failure. It may also check what it has accepted. */
@@ -71,7 +69,8 @@ public final class Fuzz {
         int accepted = 0;
         for (long seed = FIRST_SEED; seed < FIRST_SEED + count; seed++) {
             byte[] input = Mutation.of(examples, new SplittableRandom(seed));
-            accepted += fuzz.parse(input, REPEAT.formatted(test, seed)) == null ? 1 : 0;
+            String repeat = "repeat it: .ci/test '%s' -Dfuzz.inputs=1 -Dfuzz.seed=%s".formatted(test, seed);
+            accepted += fuzz.parse(input, repeat) == null ? 1 : 0;
         }
         assertTrue(accepted >= count / 100, "only " + accepted + " inputs were accepted, so most was not tested");
     }

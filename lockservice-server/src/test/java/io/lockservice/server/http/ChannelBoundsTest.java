@@ -212,6 +212,7 @@ final class ChannelBoundsTest {
     }
 
     @Test
+    @SuppressWarnings("InlineFormatString") // The template is too long to inline.
     void tooManyIncompleteBodiesCloseTheChannel() {
         String begun =
                 "{\"id\":%d,\"method\":\"PUT\",\"path\":\"/v1/files/ls/local/x\",\"base64\":\"YQ==\",\"more\":true}";

@@ -113,7 +113,7 @@ final class ClientSocketsTest {
             socket.write(request);
         }));
         Socket tcp = new Socket(InetAddress.getLoopbackAddress(), port) {
-            /** With TLS, only close_notify tells of the end. */
+            // With TLS, only close_notify tells of the end.
             @Override
             public void shutdownOutput() throws IOException {
                 if (engine.equals("plain")) {

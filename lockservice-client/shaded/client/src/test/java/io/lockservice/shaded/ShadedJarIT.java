@@ -49,6 +49,7 @@ class ShadedJarIT {
     private static final String SHADED = onClassPath("lockservice-client-shaded-");
     private static final String API = onClassPath("lockservice-client-api-");
 
+    @SuppressWarnings("InlineFormatString") // The template is too long to inline.
     private static final String PROGRAM = """
             package app;
 

@@ -21,6 +21,7 @@ public enum PrintedProxy {
     CADDY("Caddy", "caddy"),
     TRAEFIK("Traefik", "traefik of conda-forge");
 
+    @SuppressWarnings("InlineFormatString") // The template is too long to inline.
     private static final String AROUND_NGINX = """
             daemon off; master_process off; pid nginx.pid; events {}
             http {

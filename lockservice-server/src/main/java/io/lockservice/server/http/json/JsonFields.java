@@ -7,6 +7,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -164,7 +165,7 @@ public final class JsonFields {
             }
             chosen.add(choice);
         }
-        return chosen;
+        return Collections.unmodifiableList(chosen);
     }
 
     private <T> T chosen(String name, Object value, Map<String, T> byLabel) {
@@ -215,7 +216,7 @@ public final class JsonFields {
             String checkedKey = checkedText(path, key, maxKeyChars);
             texts.put(checkedKey, checkedText(path, each, maxValueChars));
         });
-        return texts;
+        return Collections.unmodifiableMap(texts);
     }
 
     /** An array of at most {@code most} strings. Empty if the field is missing. */
@@ -234,7 +235,7 @@ public final class JsonFields {
         for (Object each : list) {
             texts.add(checkedText(name + "[" + texts.size() + "]", each, maxChars));
         }
-        return texts;
+        return Collections.unmodifiableList(texts);
     }
 
     /**
@@ -260,10 +261,11 @@ public final class JsonFields {
             }
             objects.add(within(object, at));
         }
-        return objects;
+        return Collections.unmodifiableList(objects);
     }
 
     /** Whether the field is present and not {@code null}. */
+    @SuppressWarnings("ReferenceEquality") // NULL is a sentinel.
     public boolean has(String name) {
         Object value = left.get(name);
         return value != null && value != JsonSyntax.NULL;
@@ -302,6 +304,7 @@ public final class JsonFields {
         throw bad(name, "unknown field '" + name + "'; " + allowed);
     }
 
+    @SuppressWarnings("ReferenceEquality") // NULL is a sentinel.
     private @Nullable Object take(String name) {
         known.add(name);
         Object value = left.isEmpty() ? null : left.remove(name);

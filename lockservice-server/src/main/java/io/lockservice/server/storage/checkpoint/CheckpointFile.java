@@ -177,6 +177,7 @@ final class CheckpointFile {
         return CheckpointCodec.header(records.next());
     }
 
+    @SuppressWarnings("ReferenceEquality") // The cause may be the exception itself.
     private static <T> T reading(Path file, Function<Iterator<Map.Entry<byte[], byte[]>>, T> reader)
             throws IOException {
         try {

@@ -14,6 +14,7 @@ import java.security.NoSuchAlgorithmException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -153,7 +154,7 @@ public final class Logins {
         words.add(permission.wordOfAll());
         words.add(permission.wordOf(address));
         ids.forEach(id -> words.add(permission.word(id)));
-        return words;
+        return Collections.unmodifiableList(words);
     }
 
     /** The attribute that must have one of the {@link #words}. Empty for a superuser. */

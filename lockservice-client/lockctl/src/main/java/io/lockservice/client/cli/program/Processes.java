@@ -84,7 +84,7 @@ final class Processes {
             }
         });
         marked.keySet().stream()
-                .sorted(Comparator.<ProcessHandle, Long>comparing(marked::get).thenComparing(ProcessHandle::pid))
+                .sorted(Comparator.<ProcessHandle>comparingLong(marked::get).thenComparingLong(ProcessHandle::pid))
                 .forEach(known::add);
         // The number of a process that has ended may belong to another one by now.
         Deque<ProcessHandle> parents = new ArrayDeque<>(running());

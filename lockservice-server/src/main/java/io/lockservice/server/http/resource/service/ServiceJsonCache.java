@@ -45,6 +45,7 @@ final class ServiceJsonCache {
     }
 
     /** The service as {@link ServiceJson#service} writes it. Encodes it only if {@code instances} is a new list. */
+    @SuppressWarnings("ReferenceEquality") // Reuses the JSON of the same list object.
     Buffer service(Name name, List<Registered> instances, long revision) {
         Encoded known = recent.get(name);
         if (known == null || known.instances != instances) {
