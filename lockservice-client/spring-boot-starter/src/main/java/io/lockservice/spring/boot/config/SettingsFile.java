@@ -102,7 +102,7 @@ final class SettingsFile {
 
     private static List<MapPropertySource> load(PropertySourceLoader loader, String name, byte[] bytes) {
         ByteArrayResource resource = new ByteArrayResource(bytes) {
-            /** Spring's messages about a value show this as its origin. */
+            // Spring's messages about a value show this as its origin.
             @Override
             public String getDescription() {
                 return SettingsImport.PREFIX + name;
