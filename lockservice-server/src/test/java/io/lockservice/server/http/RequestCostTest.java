@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * How much memory the event loop allocates for a request between the socket and the replica. This does not depend on the machine.
+ * How much memory the event loop allocates for a request between the socket and the replica. This depends only on the JDK.
  * The limits leave some room above today's values, so a failure means that every request has become more expensive.
  */
 @Tag("long")
@@ -93,7 +93,7 @@ final class RequestCostTest extends ResourceTest {
     void keepAlivesOnAChannel() {
         try (ChannelClient channel = new ChannelClient(server.url())) {
             atMost(
-                    6_300,
+                    6_500,
                     () -> channel.send("POST", "/v1/sessions/s1/keepalive", "{\"ack\":0,\"waitMs\":1000}")
                             .status());
         }

@@ -68,7 +68,7 @@ final class FetchedKeysTest {
         assertFails("HTTP 302");
         assertEquals(List.of("Bearer secret"), issuer.fetches);
         issuer.answerForKeys(response -> response.setStatusCode(403).end());
-        assertFails("code: 403");
+        assertFails("HTTP 403");
         issuer.answerForKeys(response -> response.end(" ".repeat(KeyDownload.MAX_BYTES)));
         assertFails("limit of " + KeyDownload.MAX_BYTES);
         issuer.announce(issuer.name(), issuer.name() + "missing");
