@@ -54,8 +54,6 @@ final class FileTemplate {
                     misplaced);
         } catch (MustacheException invalid) {
             throw new IllegalArgumentException(invalid.getMessage(), invalid);
-        } catch (IndexOutOfBoundsException empty) {
-            throw new IllegalArgumentException("there is no name between a pair of braces", empty);
         }
     }
 

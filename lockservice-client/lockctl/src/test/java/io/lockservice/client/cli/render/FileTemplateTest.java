@@ -221,8 +221,8 @@ final class FileTemplateTest {
                 "{{#service web}}{{tags}}{{/service web}}|as a whole",
                 "{{file app/limit}}|names start with /ls/local/",
                 "{{> other}}|cannot include",
-                "{{}}|no name",
-                "{{ }}|no name"
+                "{{}}|empty tag @ line 1",
+                "{{ }}|empty tag @ line 1"
             })
     void mistakesAreFoundAtOnce(String source, String words) {
         String message = String.valueOf(assertThrows(IllegalArgumentException.class, () -> template(source))
