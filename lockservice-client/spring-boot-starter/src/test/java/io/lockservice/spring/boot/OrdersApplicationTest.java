@@ -95,7 +95,7 @@ class OrdersApplicationTest {
         ConfigurableApplicationContext second = start(cell);
         assertTrue(reported.await(60, TimeUnit.SECONDS), "@SchedulerLock");
         ConfigurableApplicationContext leader = nextLeader();
-        ConfigurableApplicationContext other = leader == first ? second : first;
+        ConfigurableApplicationContext other = leader.equals(first) ? second : first;
 
         cell.killLeader();
         boolean isBoot3 = SpringBootVersion.getVersion().startsWith("3.");

@@ -1,5 +1,6 @@
 package io.lockservice.client.internal.libraries;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.client.internal.libraries.Library.Found;
 import io.lockservice.client.internal.log.PlainLog;
@@ -144,7 +145,9 @@ public final class Libraries {
     private static final class Trial {
         static String run() {
             String json = new JsonObject(Buffer.buffer("{\"a\":1}")).encode();
-            return JsonNodeFactory.instance.objectNode().put("b", json).toString();
+            // The channel uses this feature, which Vert.x does not need.
+            String feature = JsonFactory.Feature.CHARSET_DETECTION.name();
+            return JsonNodeFactory.instance.objectNode().put(feature, json).toString();
         }
     }
 }
