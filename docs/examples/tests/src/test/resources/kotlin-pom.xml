@@ -13,12 +13,12 @@
     <dependency>
       <groupId>org.jetbrains.kotlinx</groupId>
       <artifactId>kotlinx-coroutines-core-jvm</artifactId>
-      <version>1.10.2</version>
+      <version>1.11.0</version>
     </dependency>
     <dependency>
       <groupId>org.jetbrains.kotlin</groupId>
       <artifactId>kotlin-stdlib</artifactId>
-      <version>2.2.21</version>
+      <version>2.5.0</version>
     </dependency>
   </dependencies>
   <build>
@@ -26,7 +26,7 @@
       <plugin>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-maven-plugin</artifactId>
-        <version>2.2.21</version>
+        <version>2.5.0</version>
         <configuration>
           <useDaemon>false</useDaemon>
         </configuration>
@@ -40,7 +40,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
-        <version>3.7.1</version>
+        <version>3.8.0</version>
         <configuration>
           <descriptorRefs>jar-with-dependencies</descriptorRefs>
           <appendAssemblyId>false</appendAssemblyId>
