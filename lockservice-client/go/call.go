@@ -17,13 +17,15 @@ import (
 
 const (
 	// A body gets the time that it needs on a slow link. Copies would only slow it down.
-	bytesASecond = 8_000
+	bytesPerSecond = 8_000
 	// A body gets at most this share of the timeout, because two replicas of five may be silent.
 	bodyShare       = 3
 	maxOpenAttempts = 5
 	// The cell remembers an idempotency key for ten minutes.
 	repeatable        = 9 * time.Minute
 	maxAttemptTimeout = 3 * time.Second
+	// No attempt starts with less time than this.
+	lastMoment = 20 * time.Millisecond
 	// After a busy replica has rejected a write, an attempt with less time would only risk that its outcome is unknown.
 	minWriteTime = time.Second
 	// A long poll is not late until this long after its wait. An idle fleet then opens few unnecessary connections.
@@ -43,8 +45,8 @@ type call struct {
 	started  time.Time
 	// These times count from the start.
 	due, deadline time.Duration
-	// end is the deadline, or that of the context if it is earlier.
-	end time.Duration
+	// contextEnd is the deadline of the caller's context, or the latest deadline that any call can have.
+	contextEnd time.Duration
 
 	// open has the oldest attempt first.
 	open         []*attempt
@@ -107,9 +109,9 @@ func (c *cell) do(ctx context.Context, r Request) (*Response, error) {
 
 func (k *call) plan(ctx context.Context) {
 	k.deadline = shorter(k.timeout+k.Wait, repeatable)
-	k.end = k.deadline
+	k.contextEnd = repeatable
 	if deadline, ok := ctx.Deadline(); ok {
-		k.end = shorter(k.end, deadline.Sub(k.started))
+		k.contextEnd = deadline.Sub(k.started)
 		k.timeout = longer(time.Millisecond, shorter(k.timeout, time.Until(deadline)))
 	}
 	if k.at != nil {
@@ -266,7 +268,7 @@ func (k *call) send(at *replica, isProbe bool) {
 	}
 	a := &attempt{replica: at, started: time.Now(), wait: k.Wait, timeout: k.attemptTimeout(), isProbe: isProbe}
 	a.isWrite, a.isKeepAlive, a.isStale = k.isWrite, k.isKeepAlive, strings.Contains(k.Path, "consistency=stale")
-	a.hold = k.Wait + shorter(time.Duration(k.template.ContentLength)*time.Second/bytesASecond, k.timeout/bodyShare)
+	a.hold = k.Wait + shorter(time.Duration(k.template.ContentLength)*time.Second/bytesPerSecond, k.timeout/bodyShare)
 	if k.isPoll && k.Wait > 0 {
 		a.hold += longer(0, shorter(latePoll-k.cell.detector.late(a), a.timeout))
 	}
@@ -362,11 +364,11 @@ func (k *call) stop(ended *attempt) {
 }
 
 func (k *call) backOff(failed *attempt, pause time.Duration) {
-	if beyondFirstRound := k.failures - len(k.cell.inOrder()); beyondFirstRound >= 0 {
+	if beyondFirstRound := k.failures - len(k.cell.inOrder()) + 1; beyondFirstRound > 0 {
 		pause = longer(pause, k.cell.own.pause(k.cell.outagePause(beyondFirstRound)))
 	}
 	now := since(k.started)
-	left := shorter(k.left(), k.end-now)
+	left := shorter(k.left(), k.contextEnd-now)
 	k.retry = &retry{failed: failed, notBefore: now + pause, lastChance: k.deadline}
 	if k.isKeepAlive {
 		k.retry.notBefore = now + shorter(pause, k.timeout/24)
@@ -377,11 +379,12 @@ func (k *call) backOff(failed *attempt, pause time.Duration) {
 		k.retry.lastChance = now + left - shorter(k.cell.detector.late(failed), left/2)
 	}
 	if k.isWrite && !k.mayBeDone && failed.metOverload() {
-		if k.retry.lastChance = shorter(k.retry.lastChance, k.end-minWriteTime); k.retry.lastChance < now {
+		end := shorter(k.deadline, k.contextEnd)
+		if k.retry.lastChance = shorter(k.retry.lastChance, end-minWriteTime); k.retry.lastChance < now {
 			k.retry.notBefore, k.retry.lastChance = k.deadline, k.deadline
 		}
 	}
-	k.due, k.asks = shorter(k.retry.notBefore, k.retry.lastChance), k.asks && k.deadline-now >= 50*time.Millisecond
+	k.due, k.asks = shorter(k.retry.notBefore, k.retry.lastChance), k.asks && k.deadline-now > lastMoment
 }
 
 func (k *call) failure(ctx context.Context) error {

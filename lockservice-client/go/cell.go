@@ -7,9 +7,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math/bits"
 	"net/http"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -101,8 +101,12 @@ type cell struct {
 	wasAccepted atomic.Bool
 	// The last answer to any call but a keep-alive, and the last that needed a leader.
 	lastCall, lastProgress instant
-	// outage is when a call first failed at every replica. It is unset if the cell has sent a final response since.
-	outage    instant
+	// outage has the number of outage pauses since the cell's last final response, and the end of the latest pause.
+	outage struct {
+		sync.Mutex
+		pauses   atomic.Int32
+		pauseEnd time.Time
+	}
 	lastToken atomic.Pointer[string]
 	lastTLS   atomic.Pointer[tls.Config]
 }
@@ -130,7 +134,7 @@ func (c *cell) served(a *attempt) {
 		c.lastCall.stamp()
 		c.rejections.Store(0)
 	}
-	c.outage.unset()
+	c.outage.pauses.Store(0)
 	c.detector.responded(a)
 }
 
@@ -157,15 +161,20 @@ func (c *cell) inOrder() []*replica {
 	return c.members.from(c.current.Load())
 }
 
-// outagePause is the pause of a call that has failed at every replica. It grows with the failures of the call, and
-// with the age of the outage.
+// outagePause is shared by all calls that have failed at every replica, so their retries share one connection. The
+// call's own failures count too, because it must back off even if the cell serves other calls.
 func (c *cell) outagePause(failures int) time.Duration {
-	if start := c.outage.get(); start.IsZero() {
-		c.outage.stamp()
-	} else if doublings := bits.Len64(uint64(since(start)/firstPause)) - 1; doublings > failures {
-		failures = doublings
+	c.outage.Lock()
+	defer c.outage.Unlock()
+	now := time.Now()
+	if pauses := int(c.outage.pauses.Load()); pauses == 0 || !c.outage.pauseEnd.After(now) {
+		if pauses++; pauses < failures {
+			pauses = failures
+		}
+		c.outage.pauses.Store(int32(pauses))
+		c.outage.pauseEnd = now.Add(backoff(pauses))
 	}
-	return backoff(failures)
+	return c.outage.pauseEnd.Sub(now)
 }
 
 // overloadPause doubles with each rejection in a row of any call.
@@ -174,7 +183,7 @@ func (c *cell) overloadPause() time.Duration {
 	if earlier == 0 {
 		return 0
 	}
-	return doubled(firstOverloadPause, maxOverloadPause, earlier-1)
+	return doubled(firstOverloadPause, maxOverloadPause, earlier)
 }
 
 func (c *cell) token() string {

@@ -49,17 +49,17 @@ func longer(a, b time.Duration) time.Duration {
 	return -shorter(-a, -b)
 }
 
-const firstPause = 25 * time.Millisecond
+const firstPause = 50 * time.Millisecond
 
 // backoff is the pause after so many failures in a row. It varies, so that clients do not return all at once.
 func backoff(failures int) time.Duration {
 	return doubled(firstPause, 2*time.Second, failures)
 }
 
-func doubled(first, limit time.Duration, times int) time.Duration {
+func doubled(first, limit time.Duration, failures int) time.Duration {
 	longest := limit
-	if times < 10 {
-		longest = shorter(first<<times, limit)
+	if failures < 10 {
+		longest = shorter(first<<failures/2, limit)
 	}
 	return longest/2 + upTo(longest/2)
 }

@@ -10,7 +10,7 @@ const { LockServiceError, OutcomeUnknownError, hasCode, unavailable } = require(
 /** @typedef {import('./replica.js').Replica} Replica */
 
 /** A body gets the time that it needs on a slow link. Copies would only slow it down. */
-const BYTES_A_MS = 8;
+const BYTES_PER_SECOND = 8_000;
 
 /** A body gets at most this share of the timeout, because two replicas of five may be silent. */
 const BODY_SHARE = 3;
@@ -21,6 +21,9 @@ const MAX_OPEN_ATTEMPTS = 5;
 const REPEATABLE_MS = 540_000;
 
 const MAX_ATTEMPT_TIMEOUT_MS = 3_000;
+
+/** No attempt starts with less time than this. */
+const LAST_MOMENT_MS = 20;
 
 /** After a busy replica has rejected a write, an attempt with less time would only risk that its outcome is unknown. */
 const MIN_WRITE_MS = 1_000;
@@ -201,7 +204,8 @@ class Call {
         // The caller of a poll needs a response at once now.
         if (this.#options.isPoll && this.#open.length > 0) this.#options.waitMs = 0;
         const { waitMs, timeoutMs, isPoll, isKeepAlive = false, ack, at } = this.#options;
-        const holdMs = waitMs + Math.min(this.#request.body.length / BYTES_A_MS, timeoutMs / BODY_SHARE);
+        const holdMs =
+            waitMs + Math.min((1_000 * this.#request.body.length) / BYTES_PER_SECOND, timeoutMs / BODY_SHARE);
         const isStale = this.#request.path.includes('consistency=stale');
         const attempt = new Attempt(replica, isProbe);
         Object.assign(attempt, { waitMs, holdMs, timeoutMs: this.#attemptTimeoutMs, isKeepAlive, isStale });
@@ -278,14 +282,14 @@ class Call {
         cell.failed(failed.replica);
         // A replica that is only busy is alive, so the calls that wait there stay.
         if (!isOverload) cell.detector.suspect(failed);
-        const beyondFirstRound = ++this.#failures - cell.members.usable.length;
+        const beyondFirstRound = ++this.#failures - cell.members.usable.length + 1;
         const [nowMs, leftMs] = [this.#nowMs(), this.leftMs()];
         this.#asks &&= !(isPoll && waitMs > 0);
         // Credentials that have worked may be renewed in a moment. Others are wrong.
-        if (isRejected && beyondFirstRound >= 0 && !cell.wasAccepted) return this.#stop(failed);
+        if (isRejected && beyondFirstRound > 0 && !cell.wasAccepted) return this.#stop(failed);
         // The latest attempt decides about the next step.
         if (this.#retry || this.#open.some((each) => each.sentMs > failed.sentMs)) return;
-        if (beyondFirstRound >= 0) pauseMs = Math.max(pauseMs, cell.own.pauseMs(cell.outagePauseMs(beyondFirstRound)));
+        if (beyondFirstRound > 0) pauseMs = Math.max(pauseMs, cell.own.pauseMs(cell.outagePauseMs(beyondFirstRound)));
         const spareMs = this.#hasMadeLastAttempt
             ? Infinity
             : leftMs - Math.min(cell.detector.lateMs(failed), leftMs / 2);
@@ -300,7 +304,7 @@ class Call {
             if (this.#retry.lastChanceMs < nowMs) this.#retry.notBeforeMs = this.#retry.lastChanceMs = Infinity;
         }
         this.#dueMs = Math.min(this.#retry.notBeforeMs, this.#retry.lastChanceMs);
-        this.#asks &&= this.#deadlineMs - nowMs >= 50;
+        this.#asks &&= this.#deadlineMs - nowMs > LAST_MOMENT_MS;
     }
 
     #failure() {

@@ -2,7 +2,7 @@
 // The cell, as the rest of the client sees it.
 
 const { Call } = require('./call.js');
-const { FIRST_PAUSE_MS, anyOf, backoffMs, sharedController, stopwatch } = require('./clock.js');
+const { anyOf, backoffMs, sharedController, stopwatch } = require('./clock.js');
 const { FailureDetector } = require('./detector.js');
 const { discover, keepReturning, leaveDraining } = require('./discovery.js');
 const { closed, hasCode } = require('./errors.js');
@@ -67,8 +67,9 @@ class Cell {
     running = new Set();
     /** The calls for which the cell was too busy since it last served one. */
     #rejections = 0;
-    /** The time since a call first failed at every replica, unless the cell has sent a final response since. @type {(() => number) | undefined} */
-    #outageMs;
+    /** The number of outage pauses since the cell's last final response, and when the latest pause ends. */
+    #outagePauses = 0;
+    #outagePauseEndMs = 0;
     /** The time since the answer to any call but a keep-alive, and the last that needed a leader. */
     sinceCallMs = stopwatch();
     sinceProgressMs = stopwatch();
@@ -131,7 +132,7 @@ class Cell {
         if (!this.wasAccepted) (this.settings.discoverReplicas ? discover : keepReturning)(this, this.#owner);
         this.wasAccepted = true;
         if (!attempt.isKeepAlive) [this.sinceCallMs, this.#rejections] = [stopwatch(), 0];
-        this.#outageMs = undefined;
+        this.#outagePauses = 0;
         this.detector.responded(attempt);
     }
 
@@ -145,16 +146,23 @@ class Cell {
         this.running.forEach((each) => each.follow(next, follows));
     }
 
-    /** The pause of a call that has failed at every replica. It grows with its failures, and with the age of the outage. @param {number} failures */
+    /**
+     * All calls that have failed at every replica share one pause, so their retries share one connection.
+     * @param {number} failures of this call, which must back off even if the cell serves other calls
+     */
     outagePauseMs(failures) {
-        this.#outageMs ??= stopwatch();
-        return backoffMs(Math.max(failures, Math.floor(Math.log2(this.#outageMs() / FIRST_PAUSE_MS))));
+        const nowMs = performance.now();
+        if (this.#outagePauses === 0 || this.#outagePauseEndMs <= nowMs) {
+            this.#outagePauses = Math.max(this.#outagePauses + 1, failures);
+            this.#outagePauseEndMs = nowMs + backoffMs(this.#outagePauses);
+        }
+        return this.#outagePauseEndMs - nowMs;
     }
 
     /** Doubles with each rejection in a row of any call. */
     overloadPauseMs() {
         const earlier = this.#rejections++;
-        return earlier === 0 ? 0 : backoffMs(earlier - 1, FIRST_OVERLOAD_PAUSE_MS, MAX_OVERLOAD_PAUSE_MS);
+        return earlier === 0 ? 0 : backoffMs(earlier, FIRST_OVERLOAD_PAUSE_MS, MAX_OVERLOAD_PAUSE_MS);
     }
 
     /** @param {Replica} at */

@@ -12,11 +12,11 @@ function stopwatch() {
     return () => Math.max(performance.now() - monotonic, Date.now() - wall);
 }
 
-const FIRST_PAUSE_MS = 25;
+const FIRST_PAUSE_MS = 50;
 
 /** The pause after so many failures. It is random, so that clients do not return all at once. @param {number} failures */
 const backoffMs = (failures, firstMs = FIRST_PAUSE_MS, maxMs = 2_000) =>
-    (0.5 + Math.random() / 2) * Math.min(maxMs, firstMs * 2 ** failures);
+    (0.5 + Math.random() / 2) * Math.min(maxMs, firstMs * 2 ** (failures - 1));
 
 /** The pause after a broken poll, because all clients of a replica lose it at the same moment. */
 const spreadMs = (spareMs = 1_000) => Math.random() * Math.min(1_000, spareMs);
@@ -70,4 +70,4 @@ function pause(ms, signals, isBackground = false) {
     });
 }
 
-module.exports = { FIRST_PAUSE_MS, anyOf, backoffMs, bothOf, pause, sharedController, spreadMs, stopwatch };
+module.exports = { anyOf, backoffMs, bothOf, pause, sharedController, spreadMs, stopwatch };

@@ -21,7 +21,7 @@ from ._replica import Replica
 from ._replicas import Follows, Replicas, Response, log
 
 # A body gets the time that it needs on a slow link. Copies would only slow it down.
-_BYTES_A_SECOND = 8_000
+_BYTES_PER_SECOND = 8_000
 
 # A body gets at most this share of the timeout, because two replicas of five may be silent.
 _BODY_SHARE = 3
@@ -32,6 +32,9 @@ _MAX_OPEN_ATTEMPTS = 5
 _REPEATABLE_SECONDS = 540
 
 _MAX_ATTEMPT_TIMEOUT_SECONDS = 3
+
+# No attempt starts with less time than this.
+_LAST_MOMENT_SECONDS = 0.02
 
 # After a busy replica has rejected a write, an attempt with less time would only risk that its outcome is unknown.
 _MIN_WRITE_SECONDS = 1
@@ -45,7 +48,7 @@ _CHECK_SECONDS = 0.1
 _MAX_CHECK_SECONDS = 0.5
 
 # These refusals concern only one attempt. Another one without a reply may still have been executed.
-_STATUSES_OF_ONE_ATTEMPT = {401, 410, 413, 429, 507}
+_STATUSES_OF_ONE_ATTEMPT = {410, 413, 429, 507}
 _CODES_OF_ONE_ATTEMPT = ("not-found", "cannot-roll-back", "change-in-progress", "quorum-at-risk", "replica-")
 
 # For all clients of this process. The tests of a fleet see here how much load the retries add.
@@ -253,7 +256,7 @@ class Call:
             body = json.dumps({"ack": timing.ack, "waitMs": int(self._wait * 1000)}).encode()
         elif timing.is_poll:
             path += f"&waitMs={int(self._wait * 1000)}"
-        hold = self._wait + min(len(body or b"") / _BYTES_A_SECOND, timing.timeout / _BODY_SHARE)
+        hold = self._wait + min(len(body or b"") / _BYTES_PER_SECOND, timing.timeout / _BODY_SHARE)
         left = timing.timeout if timing.at else self._deadline - self._now()
         # A replica without a leader must say so before the call ends.
         server_ms = max(1, min(60_000, int(min(left, timing.timeout) * 750)))
@@ -379,7 +382,7 @@ class Call:
             self._detector.suspect(attempt, replica)
         self._failures += 1
         self._asks &= not (timing.is_poll and self._wait)
-        if (beyond_first_round := self._failures - len(replicas.members.usable())) >= 0:
+        if (beyond_first_round := self._failures - len(replicas.members.usable()) + 1) > 0:
             # Credentials that have worked may be renewed in a moment. Others are wrong.
             if is_rejected and not replicas.was_accepted:
                 self._stop(attempt)
@@ -397,7 +400,7 @@ class Call:
                 not_before = spare = math.inf
         self._retry = _Retry(attempt, replica, not_before, pause_end, now + spare)
         self._due = min(not_before, now + spare)
-        self._asks &= self._deadline - now >= 0.05
+        self._asks &= self._deadline - now > _LAST_MOMENT_SECONDS
 
     def _failure(self) -> Error:
         last = self._refusal or self._last or TimeoutError(f"no complete response within {self._now():.1f} s")

@@ -12,7 +12,7 @@ POLL_INTERVAL_SECONDS = 0.25
 # On a fast link, a response is late after this time.
 LATE_SECONDS = 0.3
 
-FIRST_PAUSE_SECONDS = 0.025
+_FIRST_PAUSE_SECONDS = 0.05
 
 
 class Stopwatch:
@@ -39,6 +39,6 @@ def spread(spare: float = 1) -> float:
     return random.uniform(0, min(1, spare))
 
 
-def backoff(failures: int, first: float = FIRST_PAUSE_SECONDS, limit: float = 2) -> float:
+def backoff(failures: int, first: float = _FIRST_PAUSE_SECONDS, limit: float = 2) -> float:
     """The pause after so many failures in a row. It is random, so that clients do not return all at once."""
-    return random.uniform(0.5, 1) * min(limit, first * 2.0 ** min(failures, 10))
+    return random.uniform(0.5, 1) * min(limit, first * 2.0 ** min(failures - 1, 10))

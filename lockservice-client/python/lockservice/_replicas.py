@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import logging
+import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from email.message import Message
@@ -11,7 +12,7 @@ from typing import Any
 
 from ._attempt import Attempt, NotSent, Reply, Request
 from ._channel import Channel
-from ._clock import FIRST_PAUSE_SECONDS, Stopwatch, backoff
+from ._clock import Stopwatch, backoff
 from ._detector import FailureDetector
 from ._errors import refusal
 from ._members import Members
@@ -61,8 +62,8 @@ class Replicas:
         self.running: set[Callable[[Replica, Follows], None]] = set()
         # The calls for which the cell was too busy since it last served one.
         self._rejections = 0
-        # The time since a call first failed at every replica, unless the cell has sent a final response since.
-        self._outage: Stopwatch | None = None
+        # The number of outage pauses since the cell's last final response, and when the latest pause ends.
+        self._outage_pauses, self._outage_pause_end = 0, 0.0
         # The last answer to any call but a keep-alive, and the last that needed a leader.
         self.last_call = self.last_progress = Stopwatch()
         self.was_accepted = False
@@ -107,7 +108,7 @@ class Replicas:
 
     def served(self, replica: Replica, attempt: Attempt) -> None:
         """Takes note of a final response. Even an overloaded cell serves keep-alives."""
-        self.was_accepted, self._outage = True, None
+        self.was_accepted, self._outage_pauses = True, 0
         if not attempt.is_keep_alive:
             self.last_call, self._rejections = Stopwatch(), 0
         # The channel carries most calls, so no further HTTP request may come to do this.
@@ -133,14 +134,20 @@ class Replicas:
         return attempt.is_by_http and at.address not in self.members.listed and attempt.sent_at < at.served_sent_at
 
     def outage_pause(self, failures: int) -> float:
-        """The pause of a call that has failed at every replica. It grows with its failures and the outage's age."""
-        outage = self._outage = self._outage or Stopwatch()
-        return backoff(max(failures, int(outage.elapsed() / FIRST_PAUSE_SECONDS).bit_length() - 1))
+        """All calls that have failed at every replica share one pause, so their retries share one connection.
+
+        The call's own `failures` count too, because it must back off even if the cell serves other calls.
+        """
+        now = time.monotonic()
+        if not self._outage_pauses or self._outage_pause_end <= now:
+            self._outage_pauses = max(self._outage_pauses + 1, failures)
+            self._outage_pause_end = now + backoff(self._outage_pauses)
+        return self._outage_pause_end - now
 
     def overload_pause(self) -> float:
         """Doubles with each rejection in a row of any call."""
         earlier, self._rejections = self._rejections, self._rejections + 1
-        return backoff(earlier - 1, _FIRST_OVERLOAD_PAUSE_SECONDS, _MAX_OVERLOAD_PAUSE_SECONDS) if earlier else 0
+        return backoff(earlier, _FIRST_OVERLOAD_PAUSE_SECONDS, _MAX_OVERLOAD_PAUSE_SECONDS) if earlier else 0
 
     def failed(self, replica: Replica) -> None:
         self.own.missed(replica.address)

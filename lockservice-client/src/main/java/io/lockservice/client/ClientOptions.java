@@ -198,7 +198,7 @@ public final class ClientOptions {
         return this;
     }
 
-    /** The longest pause between two attempts, in milliseconds; default 2,000. */
+    /** The longest pause between two attempts, in milliseconds; default 2,000. A value below 50 counts as 50. */
     public ClientOptions maxBackoffMs(long value) {
         maxBackoffMs = requirePositive(value, "maxBackoffMs");
         return this;

@@ -147,6 +147,20 @@ final class OverloadTest {
         assertThat(write.succeeded()).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"503, overloaded", "503, timed-out"})
+    void theLastAttemptHasTimeForASlowResponse(int status, String code) {
+        fixture.network.proxy(call -> refusal(status, code));
+        for (int clients = 0; clients < 20; clients++) {
+            burst(1);
+        }
+        fixture.time.advanceMs(9_400);
+        fixture.network.proxy(call -> null);
+        fixture.network.latencyMs(250);
+        fixture.time.advanceMs(600);
+        assertThat(reads).allMatch(Future::succeeded);
+    }
+
     @Test
     void aSessionOutlastsACellThatNeedsSecondsForEachKeepAlive() {
         int neededMs = 2_500;

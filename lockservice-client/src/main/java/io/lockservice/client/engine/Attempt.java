@@ -1,21 +1,25 @@
 package io.lockservice.client.engine;
 
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Promise;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** One request to one replica. Confined to the loop. */
 final class Attempt {
     /** The speed of a slow link, for the time to send a body. The client cannot see how much of the body has arrived. */
-    private static final long BYTES_PER_MS = 8;
+    private static final long BYTES_PER_SECOND = 8_000;
 
     /** A body gets at most this share of the timeout, because two replicas of five may be silent. */
     private static final int BODY_SHARE = 3;
@@ -25,6 +29,10 @@ final class Attempt {
 
     /** The attempt timeout, which begins when the response is due. */
     final long timeoutMs;
+
+    /** Why this attempt has ended without a final response. Null while it is open, and after a 401. */
+    @Nullable
+    Throwable failure;
 
     private final Loop loop;
     private final Operation operation;
@@ -38,7 +46,7 @@ final class Attempt {
         this.sentNanos = loop.elapsedNanos();
         this.timeoutMs = Math.max(1, failover.attemptMs(operation) / (isKeepAlive() ? 2 : 1));
         long bytes = operation.body() == null ? 0 : operation.body().length();
-        long bodyMs = Math.min(bytes / BYTES_PER_MS, failover.withinMs(operation) / BODY_SHARE);
+        long bodyMs = Math.min(bytes * 1_000 / BYTES_PER_SECOND, failover.withinMs(operation) / BODY_SHARE);
         this.dueNanos = loop.nanoTime()
                 + TimeUnit.MILLISECONDS.toNanos(operation.timing().waitMs() + bodyMs);
     }
@@ -62,6 +70,10 @@ final class Attempt {
 
     boolean isStale() {
         return Call.isStale(operation.path());
+    }
+
+    boolean hasFailedWith(ProblemCode... codes) {
+        return failure != null && Problems.isCode(failure, Set.of(codes));
     }
 
     /** Whether this attempt went to the same address as the other, and not before it. */

@@ -92,7 +92,7 @@ public final class Attempts {
     private @Nullable Attempt latest;
     private int tried;
     private int rounds;
-    private boolean isLastAttempt;
+    private boolean hasMadeLastAttempt;
     private long pauseEndNanos;
 
     /** Whether an attempt that is no longer open may have been executed. */
@@ -242,7 +242,7 @@ public final class Attempts {
         } else if (!untrusted.isEmpty() && !failover.endpoints().hasOtherThan(untrusted)) {
             // The client is set up wrongly, so waiting does not help.
             after(UNTRUSTED_MS - TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - startNanos), this::giveUp);
-        } else if (isStillConnecting()) {
+        } else if (isConnectTimeout(attempt.failure)) {
             retry(attempt);
         } else {
             pause(attempt, attempt.isKeepAlive() ? pauses.cap(pauseMs) : pauseMs, atLeastMs > 0);
@@ -252,17 +252,37 @@ public final class Attempts {
     /** If the pause does not fit, the operation makes one last attempt, just in time for its response. */
     private void pause(Attempt failed, long pauseMs, boolean wasRejected) {
         long leftMs = leftMs();
-        long minMs = wasRejected && isDoneOnce() && !isInDoubt() ? MIN_WRITE_MS : 0;
+        long overloadMs = overloadStepMs(failed);
+        long minMs = (wasRejected || overloadMs > 0) && isDoneOnce() && !isInDoubt() ? MIN_WRITE_MS : 0;
         long spareMs = leftMs - Math.max(minMs, Math.min(detector.lateMs(failed), leftMs / 2));
-        if (pauseMs <= 0) {
+        if (pauseMs <= 0 && overloadMs <= 0) {
             retry(failed);
-        } else if (isLastAttempt || spareMs < 0) {
+        } else if (hasMadeLastAttempt || spareMs < 0) {
             // A caller that tries again at once must still have paused.
             after(leftMs, this::giveUp);
         } else {
-            isLastAttempt = pauseMs > spareMs;
-            after(Math.min(pauseMs, spareMs), () -> retry(failed));
+            retryAfterPause(failed, pauseMs, loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(spareMs));
         }
+    }
+
+    private void retryAfterPause(Attempt failed, long pauseMs, long lastChanceNanos) {
+        long spareMs = Loop.ceilMs(lastChanceNanos - loop.elapsedNanos());
+        hasMadeLastAttempt = pauseMs > spareMs;
+        after(Math.min(pauseMs, spareMs), () -> {
+            long stepMs = overloadStepMs(failed);
+            if (stepMs > 0) {
+                retryAfterPause(failed, stepMs, lastChanceNanos);
+            } else {
+                retry(failed);
+            }
+        });
+    }
+
+    /** The pause after an overload passes in steps. It ends early if the cell serves another call, because then the cell has capacity. */
+    private long overloadStepMs(Attempt failed) {
+        return hasMadeLastAttempt || failover.hasServedSince(failed.sentNanos)
+                ? 0
+                : Math.min(CHECK_MS, Loop.ceilMs(pauseEndNanos - loop.elapsedNanos()));
     }
 
     /** Sends nothing more, but gives the open attempts time: a refusal of one attempt says nothing about another. */
@@ -355,11 +375,11 @@ public final class Attempts {
     /** A late operation waits for the detector. It repeats by itself only if it is overdue at a replica that responds to other calls. */
     private void check(Attempt attempt) {
         long delayMs = Long.MAX_VALUE;
-        long silentMs = Long.MAX_VALUE;
+        long silenceMs = Long.MAX_VALUE;
         for (Attempt each : List.copyOf(open)) {
             delayMs = Math.min(delayMs, each.delayMs());
-            silentMs = Math.min(silentMs, detector.silentMs(each.address));
-            if (each.delayMs() >= detector.overdueMs(each) && detector.silentMs(each.address) >= each.delayMs()) {
+            silenceMs = Math.min(silenceMs, detector.silenceMs(each.address));
+            if (each.delayMs() >= detector.overdueMs(each) && detector.silenceMs(each.address) >= each.delayMs()) {
                 failover.blame(each.address);
             }
         }
@@ -367,42 +387,34 @@ public final class Attempts {
         long overdueMs = resent == null ? detector.overdueMs(attempt) : detector.repeatMs(attempt, open.size());
         // The longer an operation has waited while others were served, the less a short silence means.
         boolean isSilent =
-                delayMs >= lateMs && silentMs >= Math.max(lateMs, open.get(0).delayMs() / 2);
+                delayMs >= lateMs && silenceMs >= Math.max(lateMs, open.get(0).delayMs() / 2);
         if (leftMs() <= 0 || (resent == null && delayMs >= overdueMs)) {
             timedOut();
-        } else if (delayMs >= overdueMs && silentMs < delayMs && detector.admitsRepeat(attempt)) {
+        } else if (delayMs >= overdueMs && silenceMs < delayMs && detector.admitsRepeat(attempt)) {
             send(nextAddress());
         } else {
             after(Math.max(lateMs - delayMs, CHECK_MS), () -> check(attempt));
-            Address probed = isSilent && resent != null ? detector.probe(attempt, false, isStillConnecting()) : null;
+            Address probed =
+                    isSilent && resent != null ? detector.probe(attempt, false, isConnectTimeout(lastFailure)) : null;
             if (probed != null) {
                 send(probed);
             }
         }
     }
 
-    /** The pause after an overload ends early if the cell serves another call of this client, because then it has capacity. */
+    /** Behind a proxy, a retry would use the same connection again, even if that connection has no leader or does not open. */
     private void retry(Attempt failed) {
-        long restMs = Loop.ceilMs(pauseEndNanos - loop.elapsedNanos());
-        if (restMs > 0 && !isLastAttempt && !failover.hasServedSince(failed.sentNanos)) {
-            pause(failed, Math.min(restMs, CHECK_MS), true);
-            return;
-        }
-        // Behind a proxy, a retry would use the same connection again, even if that has no leader or does not open.
-        boolean hasNoLeader = hasFailedWith(ProblemCode.NO_LEADER, ProblemCode.TOO_STALE);
+        boolean hasNoLeader = failed.hasFailedWith(ProblemCode.NO_LEADER, ProblemCode.TOO_STALE);
+        boolean isConnecting = isConnectTimeout(failed.failure);
         boolean needsProbe =
-                (hasNoLeader || isStillConnecting()) && !failover.members().contains(failed.address);
-        Address probed = needsProbe ? detector.probe(failed, hasNoLeader, isStillConnecting()) : null;
+                (hasNoLeader || isConnecting) && !failover.members().contains(failed.address);
+        Address probed = needsProbe ? detector.probe(failed, hasNoLeader, isConnecting) : null;
         send(probed == null ? nextAddress() : probed);
     }
 
     /** A connect timeout is silence, and no error to back off from. The call must be waiting when the connection opens. */
-    private boolean isStillConnecting() {
-        return lastFailure instanceof NotSentException && lastFailure.getCause() instanceof TimeoutException;
-    }
-
-    private boolean hasFailedWith(ProblemCode... codes) {
-        return lastFailure != null && Problems.isCode(lastFailure, Set.of(codes));
+    private static boolean isConnectTimeout(@Nullable Throwable failure) {
+        return failure instanceof NotSentException && failure.getCause() instanceof TimeoutException;
     }
 
     private void timedOut() {
@@ -457,7 +469,7 @@ public final class Attempts {
             if (counts) {
                 // An attempt from before the client knew an id has run there.
                 mayBeDone |= !response.refusesCellId();
-                lastFailure = otherCell;
+                lastFailure = attempt.failure = otherCell;
                 retryAfter(attempt, 0);
             }
             return;
@@ -489,7 +501,7 @@ public final class Attempts {
             }
             refusedIdentity = null;
             mayBeDone |= verdict != Verdict.BUSY;
-            lastFailure = Problems.of(response);
+            lastFailure = attempt.failure = Problems.of(response);
             if (lastFailure instanceof LockServiceException said
                     && ProblemCode.ofLabel(said.code())
                             .filter(ProblemCode::isUnanswered)
@@ -497,7 +509,7 @@ public final class Attempts {
                 unanswered = said.code();
             }
             boolean isBusy = verdict == Verdict.BUSY && !hasOthersToAsk(response);
-            if (!attempt.isKeepAlive() && (isBusy || hasFailedWith(ProblemCode.TIMED_OUT))) {
+            if (!attempt.isKeepAlive() && (isBusy || attempt.hasFailedWith(ProblemCode.TIMED_OUT))) {
                 pauseEndNanos = loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(failover.overloadPauseMs());
             }
             retryAfter(attempt, isBusy ? retryAfterMs(response) : 0);
@@ -577,6 +589,7 @@ public final class Attempts {
         if (!open.remove(attempt) || promise.future().isComplete()) {
             return;
         }
+        attempt.failure = failure;
         mayBeDone |= !(failure instanceof NotSentException);
         LibraryException unfit = Libraries.explanationOf(failure);
         if (unfit != null) {
@@ -600,7 +613,7 @@ public final class Attempts {
     private void retryAfter(Attempt attempt, long atLeastMs) {
         failover.blame(attempt.address);
         // A replica that is only busy is alive, so the calls that wait there stay.
-        if (!hasFailedWith(ProblemCode.OVERLOADED, ProblemCode.RATE_LIMITED, ProblemCode.TIMED_OUT)) {
+        if (!attempt.hasFailedWith(ProblemCode.OVERLOADED, ProblemCode.RATE_LIMITED, ProblemCode.TIMED_OUT)) {
             detector.suspect(attempt);
         }
         if (ending != null) {

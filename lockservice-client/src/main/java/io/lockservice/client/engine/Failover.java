@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * up at the operation's deadline. Confined to the loop.
  */
 public final class Failover {
-    private static final long FIRST_PAUSE_MS = 25;
+    private static final long FIRST_PAUSE_MS = 50;
     private static final long FIRST_OVERLOAD_PAUSE_MS = 1_000;
     private static final long MAX_OVERLOAD_PAUSE_MS = 5_000;
     private static final long MAX_SERVER_WAIT_MS = 60_000;
@@ -66,8 +66,10 @@ public final class Failover {
 
     private int rejections;
 
-    /** When a call first failed at every replica. Null if the cell has sent a final response since. */
-    private @Nullable Long outageNanos;
+    /** The number of outage pauses since the cell's last final response, and when the latest pause ends. */
+    private int outagePauses;
+
+    private long outagePauseEndNanos;
 
     private boolean closed;
 
@@ -291,7 +293,7 @@ public final class Failover {
             servedNanos = loop.elapsedNanos();
             rejections = 0;
         }
-        outageNanos = null;
+        outagePauses = 0;
         detector.responded(attempt, response.isWhole());
     }
 
@@ -299,12 +301,19 @@ public final class Failover {
         return servedNanos - nanos > 0;
     }
 
-    /** A call has failed at every replica. Returns its pause, which grows with its failures and with the age of the outage. */
+    /**
+     * Returns the pause of a call that has failed at every replica. All such calls share one pause, so their retries share one connection.
+     *
+     * @param failures of this call, which must back off even if the cell serves other calls
+     */
     long outagePauseMs(int failures) {
-        outageNanos = outageNanos == null ? loop.elapsedNanos() : outageNanos;
-        int byAge =
-                Long.SIZE - Long.numberOfLeadingZeros(Loop.ceilMs(loop.elapsedNanos() - outageNanos) / FIRST_PAUSE_MS);
-        return new Backoff(FIRST_PAUSE_MS, settings.maxBackoffMs(), random).delayMs(Math.max(failures, byAge));
+        long nowNanos = loop.elapsedNanos();
+        if (outagePauses == 0 || outagePauseEndNanos - nowNanos <= 0) {
+            outagePauses = Math.max(outagePauses + 1, failures);
+            long pauseMs = new Backoff(FIRST_PAUSE_MS, settings.maxBackoffMs(), random).delayMs(outagePauses);
+            outagePauseEndNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(pauseMs);
+        }
+        return Loop.ceilMs(outagePauseEndNanos - nowNanos);
     }
 
     /** The cell was too busy for a call. Returns the pause, which doubles with each rejection in a row of any call. */

@@ -108,7 +108,7 @@ final class FailureDetector {
     }
 
     /** The time since the last final response from this address. */
-    long silentMs(Address address) {
+    long silenceMs(Address address) {
         return respondedNanos.containsKey(address) ? msSince(respondedNanos.get(address)) : Long.MAX_VALUE;
     }
 
@@ -127,7 +127,7 @@ final class FailureDetector {
     @Nullable
     Address probe(Attempt late, boolean hasFailed, boolean isConnecting) {
         // Slow responses do not delay the search after an error.
-        if (silentMs(late.address) < (hasFailed ? LATE_MS : lateMs(late))) {
+        if (silenceMs(late.address) < (hasFailed ? LATE_MS : lateMs(late))) {
             return null;
         }
         suspect(late);

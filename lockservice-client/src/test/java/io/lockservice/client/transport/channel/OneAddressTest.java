@@ -2,6 +2,7 @@ package io.lockservice.client.transport.channel;
 
 import static io.lockservice.client.ClientFixture.A;
 import static io.lockservice.client.ClientFixture.B;
+import static io.lockservice.client.transport.channel.VirtualProxy.REFUSING;
 import static io.lockservice.client.transport.channel.VirtualProxy.UNREACHABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -20,6 +21,7 @@ import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Transport;
 import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.ScriptedNetwork;
 import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -50,6 +52,10 @@ final class OneAddressTest {
     private final VirtualProxy proxy = new VirtualProxy(fixture);
 
     private LockServiceClient client(String... turns) {
+        return client(ClientOptions.of("http://proxy:1"), turns);
+    }
+
+    private LockServiceClient client(ClientOptions options, String... turns) {
         proxy.turns.addAll(List.of(turns));
         // A call that does not use a channel gets no answer.
         fixture.network.replica("http://proxy:1", ReplicaMode.SILENT);
@@ -57,7 +63,7 @@ final class OneAddressTest {
         return ClientFixture.client(
                 machine,
                 new ChannelTransport(FakeWire.loop(machine), SETTINGS, proxy, fixture.network),
-                ClientOptions.of("http://proxy:1").followLeader(false),
+                options.followLeader(false),
                 new Failover.Chance(new Random(1), "client."));
     }
 
@@ -139,6 +145,33 @@ final class OneAddressTest {
             assertTrue(read.succeeded());
         }
         assertEquals(1, proxy.dialled);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"700, 6", "2000, 7", "4000, 9", "8000, 12"})
+    void callsShareEachConnectionAttemptWhileTheAddressRefusesConnections(int outageMs, int maxRefused) {
+        LockServiceClient client = client(REFUSING);
+        List<Future<Response>> reads =
+                Stream.generate(() -> client.execute(READ)).limit(100).toList();
+        fixture.time.advanceMs(outageMs);
+        assertThat(proxy.dialled).isLessThanOrEqualTo(maxRefused);
+        proxy.turns.clear();
+        proxy.turns.add(A);
+        fixture.time.advanceMs(Math.min(outageMs + 100, 2_000));
+        assertThat(reads).allMatch(Future::succeeded);
+    }
+
+    @Test
+    void aCallBacksOffIfItsTokenIsRejectedAfterAConnectTimeout() {
+        LockServiceClient client = client(ClientOptions.of("http://proxy:1").bearerTokenFrom(() -> null), A);
+        fixture.now(client.execute(READ));
+        proxy.openingMs = 1_400;
+        proxy.disconnect();
+        fixture.network.proxy(call -> ScriptedNetwork.refusal(401, "unauthenticated"));
+        Future<Response> read = client.execute(READ);
+        fixture.time.advanceMs(10_000);
+        assertTrue(read.failed());
+        assertThat(fixture.network.calls(HttpMethod.GET, READ.path()).size()).isLessThanOrEqualTo(20);
     }
 
     @ParameterizedTest

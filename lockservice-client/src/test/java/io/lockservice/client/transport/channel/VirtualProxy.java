@@ -11,6 +11,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
+import java.net.ConnectException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class VirtualProxy implements Dialer {
     /** A replica to which no connection opens. */
     static final String UNREACHABLE = "http://gone:1";
+
+    /** A replica that refuses connections. */
+    static final String REFUSING = "http://stopped:1";
 
     /** The replicas of the next channels. The last one gets all further channels. If there is none, each address is a replica. */
     final Deque<String> turns = new ArrayDeque<>();
@@ -45,7 +49,9 @@ final class VirtualProxy implements Dialer {
         dialled++;
         String replica =
                 turns.size() > 1 ? turns.remove() : Objects.requireNonNullElse(turns.peek(), address.toString());
-        if (!replica.equals(UNREACHABLE)) {
+        if (replica.equals(REFUSING)) {
+            machine.after(1, () -> listener.unreachable(new ConnectException("refused")));
+        } else if (!replica.equals(UNREACHABLE)) {
             machine.after(openingMs, new Line(Address.parse(replica), listener)::begin);
         }
     }
@@ -58,6 +64,11 @@ final class VirtualProxy implements Dialer {
     /** The replicas of all channels ask their client to leave. */
     void drain() {
         lines.forEach(each -> machine.execute(() -> each.say(JsonObject.of("drain", true))));
+    }
+
+    /** All channels break. */
+    void disconnect() {
+        lines.forEach(each -> each.listener.closed(1006, null));
     }
 
     private final class Line implements Wire {
