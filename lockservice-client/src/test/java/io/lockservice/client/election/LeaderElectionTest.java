@@ -282,9 +282,13 @@ class LeaderElectionTest {
         fixture.time.advanceMs(own ? 100 : 40_000);
         assertTrue(closed.succeeded());
         assertEquals(List.of(), fixture.cell.waiters(NAME));
+        // The call may move to another replica, with the same key.
         assertEquals(
                 own ? 1 : 0,
-                fixture.network.calls(HttpMethod.DELETE, "/v1/sessions").size());
+                fixture.network.calls(HttpMethod.DELETE, "/v1/sessions").stream()
+                        .map(call -> call.path() + " " + call.headers().get("Idempotency-Key"))
+                        .distinct()
+                        .count());
         assertTrue(given.isSafe());
     }
 
