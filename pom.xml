@@ -42,7 +42,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The tags of the tests that only .ci/full runs. Each is the name of a part there. -->
     <tests.parts>clients | console | day | examples | hosts | mutants | power | programs | releases | rough | slow | zookeeper</tests.parts>
@@ -347,8 +347,8 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>lockservice builds with JDK 17 or newer: set JAVA_HOME to one.</message>
+                  <version>[25,)</version>
+                  <message>lockservice builds with JDK 25 or newer: set JAVA_HOME to one.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
                   <version>[3.10,)</version>
