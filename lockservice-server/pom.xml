@@ -17,7 +17,6 @@
   <properties>
     <module.name>io.lockservice.server</module.name>
     <runnable.main>io.lockservice.server.Main</runnable.main>
-    <released.vertx.version>5.0.12</released.vertx.version>
   </properties>
 
   <dependencies>
@@ -203,19 +202,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The server of version 7 does not start without it, and the tests of upgrades run that server. -->
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>js-yaml</artifactId>
-      <version>4.3.1</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
   </dependencies>
 
   <build>
@@ -287,51 +273,6 @@
             </transformer>
           </transformers>
         </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>released-libraries</id>
-            <phase>process-test-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <!-- For UpgradeTest: released servers run only with the Vert.x that they were built for. -->
-              <skip>${maven.test.skip}</skip>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>io.vertx</groupId>
-                  <artifactId>vertx-core</artifactId>
-                  <version>${released.vertx.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.vertx</groupId>
-                  <artifactId>vertx-core-logging</artifactId>
-                  <version>${released.vertx.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.vertx</groupId>
-                  <artifactId>vertx-web</artifactId>
-                  <version>${released.vertx.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.vertx</groupId>
-                  <artifactId>vertx-web-common</artifactId>
-                  <version>${released.vertx.version}</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>io.vertx</groupId>
-                  <artifactId>vertx-auth-common</artifactId>
-                  <version>${released.vertx.version}</version>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/released-libraries</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

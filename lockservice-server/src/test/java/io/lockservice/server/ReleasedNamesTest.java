@@ -66,8 +66,7 @@ final class ReleasedNamesTest {
 
     /** {@code known} shows that {@code names} understands the file. */
     private static void expectKept(String file, Names names, String known) throws IOException {
-        Set<String> lost =
-                new TreeSet<>(names.in(Files.readString(Release.newest().file(file))));
+        Set<String> lost = new TreeSet<>(names.in(Files.readString(Release.PREVIOUS.file(file))));
         assertTrue(lost.contains(known), known);
         lost.removeAll(names.in(Files.readString(ROOT.resolve(file))));
         assertEquals(Set.of(), lost, "released, and no longer in " + file);

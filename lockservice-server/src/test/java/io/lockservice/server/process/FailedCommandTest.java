@@ -52,7 +52,7 @@ final class FailedCommandTest {
             String usual = Files.readString(directory.resolve("cell.yaml"));
             Path promoted = Files.writeString(
                     directory.resolve("promoted.yaml"), usual.replace("[operator]", "[operator, alice]"));
-            cell.useRelease(Release.of(7));
+            cell.useRelease(Release.PREVIOUS);
             cell.start(1, promoted);
             cell.start(2);
             cell.start(3);

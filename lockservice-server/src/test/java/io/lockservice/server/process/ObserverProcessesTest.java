@@ -124,7 +124,7 @@ final class ObserverProcessesTest {
 
     @Test
     void anObserverWaitsForTheUpgradeAndStopsIfItsHeapIsTooSmall() throws Exception {
-        cell.useRelease(Release.of(9));
+        cell.useRelease(Release.PREVIOUS);
         cell.startAlone(1);
         cell.awaitLeader(0);
         // Without a checkpoint, the next start may find no slot chosen, and take the cell for a new one.

@@ -58,7 +58,7 @@ final class SmallHeapTest {
             cell.members(1);
             cell.configure("files: {maxContentBytes: 2000000}\nhttp: {maxBodyBytes: 4000000}");
             // An older release founds the cell, so that the cell may go back to it with the checkpoint.
-            cell.useRelease(Release.of(8));
+            cell.useRelease(Release.PREVIOUS);
             cell.start(1);
             cell.awaitLeader(0);
             // Without a checkpoint, the next start may find no slot chosen, and take the cell for a new one.
@@ -79,7 +79,7 @@ final class SmallHeapTest {
                             .statusCode());
             assertLives(cell, 1);
             restartAndRead(cell, client);
-            cell.useRelease(Release.of(8));
+            cell.useRelease(Release.PREVIOUS);
             restartAndRead(cell, client);
         }
     }

@@ -192,11 +192,11 @@ final class UpgradeTest {
 
     @Test
     void aCellOfTheLastReleaseIsUpgradedAndDowngradedWhileItServes() throws Exception {
-        upgradeAndDowngrade(Release.newest());
+        upgradeAndDowngrade(Release.PREVIOUS);
     }
 
     @ParameterizedTest
-    @MethodSource("io.lockservice.process.Release#older")
+    @MethodSource("io.lockservice.process.Release#onlyPrevious")
     @Tag("releases")
     void aCellOfAnOlderReleaseIsUpgradedAndDowngradedWhileItServes(Release release) throws Exception {
         upgradeAndDowngrade(release);
@@ -313,7 +313,7 @@ final class UpgradeTest {
     @Test
     @Tag("releases")
     void anUpgradeWithAMemberDownKeepsTheRulesAndIsFinishedOnceThatMemberIsUpgraded() throws Exception {
-        start(Release.of(PREVIOUS));
+        start(Release.PREVIOUS);
         cell.close();
         cell.useCurrent();
         cell.start(1);
@@ -338,7 +338,7 @@ final class UpgradeTest {
         assertEverythingIsThere();
 
         cell.kill(3);
-        cell.useRelease(Release.of(PREVIOUS));
+        cell.useRelease(Release.PREVIOUS);
         cell.start(3);
         // It stops at the finish in its own log, unless a checkpoint covers that or it has not noted it as chosen.
         cell.awaitCell(now -> !cell.process(3).isAlive()
@@ -350,7 +350,7 @@ final class UpgradeTest {
     @Test
     @Tag("releases")
     void aCellIsUpgradedAllAtOnceByASupervisor() throws Exception {
-        start(Release.of(Version.FIRST));
+        start(Release.PREVIOUS);
         ExecutorService supervisor = Executors.newSingleThreadExecutor();
         try {
             Workload workload = new Workload(cell);

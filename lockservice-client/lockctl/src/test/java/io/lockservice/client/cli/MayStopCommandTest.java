@@ -134,7 +134,7 @@ class MayStopCommandTest {
     }
 
     static List<Release> oldRelease() {
-        return List.of(Release.of(6).withServerBuilt());
+        return List.of(Release.PREVIOUS.withServerBuilt());
     }
 
     @ParameterizedTest

@@ -46,7 +46,7 @@ class SecuredUpgradeTest {
     SecuredUpgradeTest(@TempDir Path directory) throws IOException {
         cell = new CellProcesses(directory);
         cell.configure(Tokens.settings(directory));
-        cell.useRelease(Release.of(6));
+        cell.useRelease(Release.PREVIOUS);
     }
 
     private Ran run(String line) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("releases")
 @Timeout(240)
 class StatusUpgradeTest {
-    private static final Release OLD = Release.of(6).withServerBuilt();
+    private static final Release OLD = Release.PREVIOUS.withServerBuilt();
 
     private final BlockingQueue<Integer> found = new LinkedBlockingQueue<>();
 

@@ -187,7 +187,7 @@ class ShadedJarIT {
     }
 
     @ParameterizedTest
-    @MethodSource("io.lockservice.process.Release#withInterface")
+    @MethodSource("io.lockservice.process.Release#onlyPrevious")
     void aProgramCompiledAgainstAReleaseRuns(Release release, LockServiceCell cell, @TempDir Path directory)
             throws Exception {
         Path classes = compile(

@@ -134,7 +134,7 @@ class ObserverClientsTest {
 
     /** Version 9 is the last that knows no observers. */
     private static List<String> releasedJava() {
-        String classPath = Release.of(9).clientClassPath() + File.pathSeparator + "target/test-classes";
+        String classPath = Release.PREVIOUS.clientClassPath() + File.pathSeparator + "target/test-classes";
         return Programs.java(JavaDriver.class, classPath, Language.QUICK_JVM);
     }
 

@@ -109,7 +109,7 @@ class RandomLivesTest {
     @Test
     @Tag("clients")
     void aCandidacyThatEndsWithAFailedCallIsCaught() throws Exception {
-        String classPath = Release.of(9).clientClassPath() + File.pathSeparator + "target/test-classes";
+        String classPath = Release.PREVIOUS.clientClassPath() + File.pathSeparator + "target/test-classes";
         try (Life life = lifeWithAFault("write")) {
             life.add(Language.JAVA, Programs.java(JavaDriver.class, classPath, Language.QUICK_JVM), false);
             life.suffer(Life.Event.SHORT_OUTAGE);

@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Tag;
 class ReleasedCellScenariosTest extends ScenariosTest {
     @Override
     void prepare(CellProcesses replicas) {
-        replicas.useRelease(Release.newest());
+        replicas.useRelease(Release.PREVIOUS);
     }
 
     @Override
     boolean keepsLockOfDeletedFile() {
-        return Release.newest().version() > 10;
+        return Release.PREVIOUS.version() > 10;
     }
 }

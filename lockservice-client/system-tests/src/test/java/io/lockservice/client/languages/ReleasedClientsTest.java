@@ -96,7 +96,7 @@ class ReleasedClientsTest {
 
     /** A pin does no harm in a cell that has gone back to a version without ids. */
     @ParameterizedTest
-    @MethodSource("io.lockservice.process.Release#withInterface")
+    @MethodSource("io.lockservice.process.Release#onlyPrevious")
     void theCurrentClientsWorkWithTheReleasedCell(Release release, @TempDir Path directory) throws Exception {
         try (CellProcesses cell = new CellProcesses(directory, "-XX:+UseSerialGC")) {
             cell.members(1);

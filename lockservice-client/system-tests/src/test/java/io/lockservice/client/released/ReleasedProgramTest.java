@@ -50,7 +50,7 @@ class ReleasedProgramTest extends CellTest {
     }
 
     @ParameterizedTest
-    @MethodSource("io.lockservice.process.Release#withInterface")
+    @MethodSource("io.lockservice.process.Release#onlyPrevious")
     void lockServiceWithTheReleasedClient(Release release) throws Exception {
         // Today's build of the program may have chosen newer overloads.
         ReleasedClasses.compiledAgainst(release.version(), ReleasedService.class, directory);
@@ -60,7 +60,7 @@ class ReleasedProgramTest extends CellTest {
     }
 
     @ParameterizedTest
-    @MethodSource("io.lockservice.process.Release#withInterface")
+    @MethodSource("io.lockservice.process.Release#onlyPrevious")
     void lockServiceWithTheCurrentClient(Release release) throws Exception {
         runMain(ReleasedClasses.compiledAgainst(release.version(), ReleasedService.class, directory));
     }

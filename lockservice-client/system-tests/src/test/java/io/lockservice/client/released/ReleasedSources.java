@@ -11,7 +11,7 @@ public record ReleasedSources(int version) {
     private static final int FIRST_VERSION = 8;
 
     public static List<ReleasedSources> all() {
-        return Release.all().stream()
+        return List.of(Release.PREVIOUS).stream()
                 .filter(release -> release.version() >= FIRST_VERSION)
                 .map(release -> new ReleasedSources(release.version()))
                 .toList();
@@ -19,6 +19,6 @@ public record ReleasedSources(int version) {
 
     /** Copies the contents of one of the repository's directories, such as {@code lockservice-client/go}, into {@code target}. */
     public void unpack(String directory, Path target) throws IOException {
-        Release.of(version).copy(directory, target);
+        Release.PREVIOUS.copy(directory, target);
     }
 }

@@ -35,7 +35,7 @@ final class Deployment {
         // Linux divides CPU time among sessions first, so the fleet's many threads cannot starve a replica.
         cell.processes.startThrough("setpriv", "--pdeathsig", "KILL", "setsid");
         if (RELEASE != null) {
-            cell.processes.useRelease(Release.of(RELEASE));
+            cell.processes.useRelease(Release.PREVIOUS);
         }
         cell.members.forEach(cell.processes::start);
         cell.awaitReady();

@@ -38,7 +38,7 @@ class RoughDayIT {
     void noHolderLosesItsLock() throws Exception {
         if (Deployment.RELEASE != null) {
             // That build may need the network.
-            Release.of(Deployment.RELEASE).withServerBuilt();
+            Release.PREVIOUS.withServerBuilt();
         }
         List<String> properties = System.getProperties().stringPropertyNames().stream()
                 .filter(name -> name.startsWith("day."))
