@@ -149,15 +149,23 @@ public interface Loop {
         thread.shutdown();
     }
 
-    /** Returns a future that succeeds as soon as {@code awaited} completes, even with a failure, or {@code atMostMs} has elapsed. */
+    /**
+     * Returns a future that succeeds as soon as {@code awaited} completes, even with a failure, or {@code atMostMs} has elapsed. A timeout
+     * leaves no listener on {@code awaited}, so any number of calls may wait for the same long-lived future.
+     */
     default Future<Void> within(long atMostMs, Future<?> awaited) {
-        Promise<Void> promise = Promise.promise();
-        Timer timer = after(atMostMs, promise::tryComplete);
-        awaited.onComplete(ignored -> execute(() -> {
+        Promise<Void> over = Promise.promise();
+        Timer timer = after(atMostMs, over::tryComplete);
+        Runnable end = () -> execute(() -> {
             timer.cancel();
-            promise.tryComplete();
-        }));
-        return promise.future();
+            over.tryComplete();
+        });
+        // Only a composite future removes its listeners when it completes. The first one waits for a success, and
+        // the second one for a failure.
+        Future.any(awaited, over.future()).onSuccess(_ -> end.run());
+        Future.all(awaited, over.future().compose(_ -> Future.failedFuture("the wait is over")))
+                .onFailure(_ -> end.run());
+        return over.future();
     }
 
     /** {@code nanos} in milliseconds, rounded up so that a timer never fires early. */

@@ -26,6 +26,7 @@ import io.lockservice.log.Member;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.server.registry.Drain;
+import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.lockservice.wire.Version;
 import io.vertx.core.Future;
@@ -58,8 +59,12 @@ public final class Cell {
 
     int lastHandle;
 
+    /** Whether the replica checks its deadlines only every few seconds while nothing happens. */
+    boolean isDozing;
+
     private final LongSupplier seeds;
     private final List<LogRecord> journal = new ArrayList<>();
+    private Settings values = Settings.DEFAULT;
     private int starts;
     private long dataIncarnation = 1;
     private @Nullable Running running;
@@ -91,7 +96,7 @@ public final class Cell {
     private void start(int version) {
         Configuration alone = new Configuration(List.of(new Member(1, 0, true, "a", 2, 1)));
         ReplicaSettings settings =
-                new ReplicaSettings(NAME, 1, ++starts, dataIncarnation, alone, seeds.getAsLong(), Settings.DEFAULT);
+                new ReplicaSettings(NAME, 1, ++starts, dataIncarnation, alone, seeds.getAsLong(), values);
         VirtualTime.Machine machine = time.machine();
         CellProcess process = new CellProcess(this, machine, journal, settings.running(version));
         running = new Running(machine, process, new CellHttp(process, machine));
@@ -102,6 +107,13 @@ public final class Cell {
         stop();
         start();
         awaitLeader();
+    }
+
+    /** Restarts the replica with rare heartbeats and deadline checks, which otherwise take most of the CPU time of a long test. */
+    public void restartDozing() {
+        values = values.with(Setting.PAXOS_LEASE_MS, 60_000).with(Setting.PAXOS_HEARTBEAT_MS, 20_000);
+        restart();
+        isDozing = true;
     }
 
     /** Replaces the cell by an empty one, whose revisions start again. Time passes until it serves. */

@@ -34,6 +34,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the production replica of a cell of one on virtual time. */
 final class CellProcess implements ReplicaCalls {
+    /** The replica gathers commands and reads for less than this time. It rests longer only between deadline checks. */
+    private static final long GATHERING_MS = 5;
+
+    private static final long DOZE_MS = 10_000;
+
     private final Cell cell;
     private final VirtualTime.Machine machine;
     private final List<LogRecord> journal;
@@ -82,6 +87,9 @@ final class CellProcess implements ReplicaCalls {
         }
         alarm.cancel();
         long restMs = Math.max(1, Loop.ceilMs(replica.dueNanos() - nowNanos()));
+        if (cell.isDozing && restMs > GATHERING_MS) {
+            restMs = DOZE_MS;
+        }
         alarm = machine.after(inbox.isEmpty() ? restMs : 0, this::step);
     }
 

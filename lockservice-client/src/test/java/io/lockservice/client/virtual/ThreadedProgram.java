@@ -8,6 +8,7 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
 import io.lockservice.client.engine.Failover;
+import java.time.Duration;
 import java.util.Random;
 import java.util.Timer;
 import java.util.concurrent.Callable;
@@ -63,6 +64,17 @@ public final class ThreadedProgram implements Loop, AutoCloseable {
         execute(() -> fixture.time.advanceMs(ms));
     }
 
+    /** Lets a long time pass, and discards the network's record of the calls, which would otherwise fill the heap. */
+    public void passUnrecorded(Duration time) {
+        pass(time.toMillis());
+        execute(fixture.network.calls()::clear);
+    }
+
+    /** Counts the objects that are reachable from these parts of the client. */
+    public int retainedObjects(Object... roots) {
+        return onLoop(() -> RetainedObjects.count(roots));
+    }
+
     public void network(ReplicaMode mode) {
         execute(() -> fixture.network.all(mode));
     }
@@ -74,6 +86,11 @@ public final class ThreadedProgram implements Loop, AutoCloseable {
     /** Restarts the replica, which begins every lease anew. */
     public void restartCell() {
         execute(fixture.cell::restart);
+    }
+
+    /** See {@link Cell#restartDozing}. */
+    public void restartCellDozing() {
+        execute(fixture.cell::restartDozing);
     }
 
     /** Releases a lock as an operator. */
