@@ -45,82 +45,6 @@ public record Stat(
         long modifiedAt,
         @Nullable String modifiedBy,
         @Nullable Ledger ledger) {
-    /** Creates the stat of a node that has no ZooKeeper metadata ({@link Ledger}). */
-    public Stat(
-            String name,
-            NodeKind kind,
-            boolean ephemeral,
-            @Nullable String owner,
-            long instance,
-            long contentGeneration,
-            long lockGeneration,
-            long aclGeneration,
-            long childGeneration,
-            long checksum,
-            int length,
-            int childCount,
-            long createdRevision,
-            long modifiedRevision,
-            long createdAt,
-            long modifiedAt,
-            @Nullable String modifiedBy) {
-        this(
-                name,
-                kind,
-                ephemeral,
-                owner,
-                instance,
-                contentGeneration,
-                lockGeneration,
-                aclGeneration,
-                childGeneration,
-                checksum,
-                length,
-                childCount,
-                createdRevision,
-                modifiedRevision,
-                createdAt,
-                modifiedAt,
-                modifiedBy,
-                null);
-    }
-
-    /** Creates a stat without timestamps, {@code modifiedBy} or ZooKeeper metadata ({@link Ledger}). */
-    public Stat(
-            String name,
-            NodeKind kind,
-            boolean ephemeral,
-            @Nullable String owner,
-            long instance,
-            long contentGeneration,
-            long lockGeneration,
-            long aclGeneration,
-            long childGeneration,
-            long checksum,
-            int length,
-            int childCount,
-            long createdRevision,
-            long modifiedRevision) {
-        this(
-                name,
-                kind,
-                ephemeral,
-                owner,
-                instance,
-                contentGeneration,
-                lockGeneration,
-                aclGeneration,
-                childGeneration,
-                checksum,
-                length,
-                childCount,
-                createdRevision,
-                modifiedRevision,
-                0,
-                0,
-                null);
-    }
-
     /**
      * Whether this file exists only for a lock, and goes when nobody uses that. It is empty, or has the number of a semaphore's permits. An
      * empty ephemeral file looks the same if it outlasts its session.
@@ -174,6 +98,7 @@ public record Stat(
                 modifiedRevision,
                 createdAt,
                 modifiedAt,
+                null,
                 null);
     }
 }

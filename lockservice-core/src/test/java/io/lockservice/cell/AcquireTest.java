@@ -87,7 +87,7 @@ class AcquireTest {
             Problem problem = assertFailed(ProblemCode.LOCK_HELD, cell.tryAcquire("b", "lock", mode));
             Problem.Held held = assertInstanceOf(Problem.Held.class, problem.extras());
             assertEquals(
-                    List.of(new Reply.Holder("a", "a-client", LockMode.EXCLUSIVE, grant.token(), -1, "")),
+                    List.of(new Reply.Holder("a", "a-client", LockMode.EXCLUSIVE, grant.token(), -1, "", null)),
                     held.holders());
             assertEquals(0, held.waiters());
         }
@@ -175,7 +175,11 @@ class AcquireTest {
                         "/ls/test/f",
                         cell.stat("f"),
                         "a",
-                        grant.token())),
+                        grant.token(),
+                        null,
+                        0,
+                        null,
+                        null)),
                 cell.last().events());
         assertEquals(grant, cell.machine.held(name("f"), "a"));
     }
@@ -187,7 +191,17 @@ class AcquireTest {
         cell.tryAcquire("b", "lock", LockMode.SHARED);
         assertEquals(
                 List.of(new Event(
-                        revision + 1, 1, Event.Type.LOCK_REQUESTED, "/ls/test/lock", cell.stat("lock"), "b", 0)),
+                        revision + 1,
+                        1,
+                        Event.Type.LOCK_REQUESTED,
+                        "/ls/test/lock",
+                        cell.stat("lock"),
+                        "b",
+                        0,
+                        null,
+                        0,
+                        null,
+                        null)),
                 cell.last().events());
         assertEquals(revision + 1, cell.machine.revision());
     }

@@ -31,7 +31,8 @@ class DirectoryTest {
     @Test
     void theRootIsThereFromTheStartAndCannotBeDeleted() {
         assertEquals(
-                new Stat("/ls/test", NodeKind.DIRECTORY, false, null, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0), cell.stat(""));
+                new Stat("/ls/test", NodeKind.DIRECTORY, false, null, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, null, null),
+                cell.stat(""));
         Problem problem = assertFailed(ProblemCode.BAD_REQUEST, cell.delete("", true));
         assertEquals(new Problem.Field("name"), problem.extras());
         assertTrue(cell.exists(""));

@@ -49,7 +49,11 @@ class FileTest {
                         5,
                         0,
                         revision,
-                        revision),
+                        revision,
+                        0,
+                        0,
+                        null,
+                        null),
                 stat);
         assertEquals(new Reply.Node(stat, content("hello")), cell.query(new Request.ReadFile(name("d/f"))));
         assertEquals(List.of(Event.Type.NODE_CREATED), cell.events());

@@ -227,8 +227,8 @@ class QueueTest {
         Reply reply = cell.call(new Request.ForceRelease(name("lock")));
         assertEquals(
                 List.of(
-                        new Reply.Holder("a", "a-client", SHARED, token, -1, ""),
-                        new Reply.Holder("b", "b-client", SHARED, token + 1, -1, "")),
+                        new Reply.Holder("a", "a-client", SHARED, token, -1, "", null),
+                        new Reply.Holder("b", "b-client", SHARED, token + 1, -1, "", null)),
                 assertInstanceOf(Reply.ForceReleased.class, reply).holders());
         assertFalse(cell.holds("a", "lock"));
         assertTrue(cell.holds("c", "lock"));

@@ -203,11 +203,12 @@ class SessionTest {
         cell.call(TestCell.ephemeralFile("e"), "a");
         assertEquals(
                 new Reply.SessionDetail(
-                        new Reply.SessionSummary("a", "billing", 5_000, -1, metadata),
+                        new Reply.SessionSummary("a", "billing", 5_000, -1, metadata, null),
                         List.of(grant),
                         List.of("/ls/test/l2"),
                         List.of("/ls/test/e"),
-                        List.of()),
+                        List.of(),
+                        null),
                 cell.query(new Request.GetSession("a")));
         assertEquals(List.of("z", "a"), List.copyOf(cell.session("a").metadata().keySet()));
     }

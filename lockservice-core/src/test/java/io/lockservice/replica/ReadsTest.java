@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 /** One step builds only so many long lists. */
 final class ReadsTest {
     private static final Reply LONG = new Reply.SessionPage(
-            List.of(new Reply.SessionSummary("s", "", 1, 1, Map.of("k", "v".repeat(ReplySize.PAGE_BYTES)))), null);
+            List.of(new Reply.SessionSummary("s", "", 1, 1, Map.of("k", "v".repeat(ReplySize.PAGE_BYTES)), null)),
+            null);
     private static final ClientCall LIST = ClientCall.of(new Request.ListSessions(1, ""));
 
     private final Reads reads = new Reads(call -> LONG, () -> 0);

@@ -262,7 +262,7 @@ public final class Cell {
     public Reply.LockState lock(String path) {
         return read(new Request.GetLock(name(path))) instanceof Reply.LockState lock
                 ? lock
-                : new Reply.LockState(path, null, 0, List.of(), List.of());
+                : new Reply.LockState(path, null, 0, List.of(), List.of(), 0, null);
     }
 
     /** The session that holds a lock; null if it is free. */

@@ -33,31 +33,6 @@ public record Event(
         long time,
         @Nullable String principal,
         @Nullable String client) {
-    /** Creates an event without a time, principal and client name. */
-    public Event(
-            long revision,
-            int index,
-            Type type,
-            @Nullable String name,
-            @Nullable Stat stat,
-            @Nullable String session,
-            long token,
-            @Nullable String readAcl) {
-        this(revision, index, type, name, stat, session, token, readAcl, 0, null, null);
-    }
-
-    /** Creates an event without a read ACL, time, principal and client name. */
-    public Event(
-            long revision,
-            int index,
-            Type type,
-            @Nullable String name,
-            @Nullable Stat stat,
-            @Nullable String session,
-            long token) {
-        this(revision, index, type, name, stat, session, token, null);
-    }
-
     /** Returns a copy of this event with another stat. */
     public Event withStat(Stat other) {
         return new Event(revision, index, type, name, other, session, token, readAcl, time, principal, client);

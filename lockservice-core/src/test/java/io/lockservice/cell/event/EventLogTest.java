@@ -99,13 +99,15 @@ class EventLogTest {
     void longNamesEndABlockEarlyAlsoAfterARestore() {
         String name = "/ls/test/zookeeper/" + "n".repeat(16_000);
         for (int i = 0; i < 1_100; i++) {
-            log.add(List.of(new Event(++revision, 1, Event.Type.CONTENT_CHANGED, name, null, null, 0)));
+            log.add(List.of(
+                    new Event(++revision, 1, Event.Type.CONTENT_CHANGED, name, null, null, 0, null, 0, null, null)));
         }
         EventLog restored = new EventLog(new HeapLimit());
         restored.restore(log.copy().header());
         log.copy().inBlocks((block, count) -> restored.restoreBlock(block), event -> restored.add(List.of(event)));
         for (int i = 0; i < 100; i++) {
-            List<Event> next = List.of(new Event(++revision, 1, Event.Type.CONTENT_CHANGED, name, null, null, 0));
+            List<Event> next = List.of(
+                    new Event(++revision, 1, Event.Type.CONTENT_CHANGED, name, null, null, 0, null, 0, null, null));
             log.add(next);
             restored.add(next);
             assertEquals(log.heapBytes(), restored.heapBytes());
@@ -136,7 +138,18 @@ class EventLogTest {
         revision++;
         List<Event> more = new ArrayList<>();
         for (int index = 1; index <= events; index++) {
-            more.add(new Event(revision, index, Event.Type.CONTENT_CHANGED, "/ls/test/f" + revision, null, null, 0));
+            more.add(new Event(
+                    revision,
+                    index,
+                    Event.Type.CONTENT_CHANGED,
+                    "/ls/test/f" + revision,
+                    null,
+                    null,
+                    0,
+                    null,
+                    0,
+                    null,
+                    null));
         }
         all.addAll(more);
         log.add(more);

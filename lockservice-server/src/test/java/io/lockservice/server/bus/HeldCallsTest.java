@@ -153,7 +153,8 @@ final class HeldCallsTest {
     }
 
     private static Message answer(long id, byte[] content) {
-        Stat stat = new Stat("/ls/paris/a", NodeKind.FILE, false, null, 3, 1, 0, 0, 0, 0, content.length, 0, 3, 3);
+        Stat stat = new Stat(
+                "/ls/paris/a", NodeKind.FILE, false, null, 3, 1, 0, 0, 0, 0, content.length, 0, 3, 3, 0, 0, null, null);
         Reply read = new Reply.Cached(new Reply.Node(stat, new Content(content)), true);
         return new Message.ForwardAnswer(7, id, 1, new Answer(read, 1, 1, 1, 1));
     }

@@ -22,7 +22,17 @@ final class EventCallbacksTest {
 
     private static Event event(long revision, @Nullable String name) {
         return new Event(
-                revision, 1, name == null ? Event.Type.SESSION_EXPIRED : Event.Type.NODE_CREATED, name, null, null, 0);
+                revision,
+                1,
+                name == null ? Event.Type.SESSION_EXPIRED : Event.Type.NODE_CREATED,
+                name,
+                null,
+                null,
+                0,
+                null,
+                0,
+                null,
+                null);
     }
 
     @Test

@@ -28,8 +28,10 @@ final class EventsResourceTest extends ResourceTest {
     private static final String JSON = "Accept: application/json";
     private static final Name APP = Name.parse("/ls/paris/app", "paris");
 
-    private static final Event CHANGED = new Event(43, 2, Event.Type.LOCK_ACQUIRED, "/ls/paris/app", null, "s1", 9);
-    private static final Event EXPIRED = new Event(44, 1, Event.Type.SESSION_EXPIRED, null, null, "s2", 0);
+    private static final Event CHANGED =
+            new Event(43, 2, Event.Type.LOCK_ACQUIRED, "/ls/paris/app", null, "s1", 9, null, 0, null, null);
+    private static final Event EXPIRED =
+            new Event(44, 1, Event.Type.SESSION_EXPIRED, null, null, "s2", 0, null, 0, null, null);
 
     @Test
     void aStreamStartsWithItsRevisionAndContinuesWithEvents() throws IOException {
@@ -120,7 +122,7 @@ final class EventsResourceTest extends ResourceTest {
 
     @Test
     void aPollWithContentsAlsoGetsWhatWasAppliedBetweenItsReadAndTheAnswer() {
-        Event later = new Event(44, 1, Event.Type.CONTENT_CHANGED, "/ls/paris/app", null, null, 0);
+        Event later = new Event(44, 1, Event.Type.CONTENT_CHANGED, "/ls/paris/app", null, null, 0, null, 0, null, null);
         replica.keepSilent();
         try (ChannelClient channel = new ChannelClient(server.url())) {
             long poll = channel.begin("GET", EVENTS + "&since=42&waitMs=30000&content=true", null);

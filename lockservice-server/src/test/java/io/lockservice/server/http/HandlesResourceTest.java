@@ -135,7 +135,8 @@ final class HandlesResourceTest extends ResourceTest {
     }
 
     private static Reply opened(ClientCall call) {
-        Stat stat = new Stat("/ls/paris/app", NodeKind.FILE, false, null, 3, 1, 0, 0, 0, 0, 0, 0, 3, 3);
+        Stat stat =
+                new Stat("/ls/paris/app", NodeKind.FILE, false, null, 3, 1, 0, 0, 0, 0, 0, 0, 3, 3, 0, 0, null, null);
         return new Reply.HandleOpened(((Request.OpenHandle) call.request()).handle(), true, stat);
     }
 }

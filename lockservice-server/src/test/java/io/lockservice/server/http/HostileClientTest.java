@@ -70,7 +70,7 @@ final class HostileClientTest {
         server.replica.answer(call -> call.request() instanceof Request.WriteFile write
                 ? new Reply.Written(
                         ResourceTest.file(write.name().path(), write.content().length()), true)
-                : new Reply.LockState("/ls/paris/a", LockMode.SHARED, 1, List.of(), List.of()));
+                : new Reply.LockState("/ls/paris/a", LockMode.SHARED, 1, List.of(), List.of(), 0, null));
     }
 
     @Test
@@ -301,7 +301,8 @@ final class HostileClientTest {
             assertTrue(idle.isClosedByServer());
 
             asked.answer()
-                    .accept(ScriptedReplica.answer(new Reply.LockState("/ls/paris/a", null, 1, List.of(), List.of())));
+                    .accept(ScriptedReplica.answer(
+                            new Reply.LockState("/ls/paris/a", null, 1, List.of(), List.of(), 0, null)));
             assertEquals(200, wire.read().status());
         }
     }
@@ -314,7 +315,7 @@ final class HostileClientTest {
             wire.send(get(LOCK));
             asked = server.replica.next();
         }
-        Reply free = new Reply.LockState("/ls/paris/a", null, 1, List.of(), List.of());
+        Reply free = new Reply.LockState("/ls/paris/a", null, 1, List.of(), List.of(), 0, null);
         asked.answer().accept(ScriptedReplica.answer(free));
 
         server.replica.answer(call -> free);

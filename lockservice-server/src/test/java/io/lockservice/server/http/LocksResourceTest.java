@@ -31,7 +31,7 @@ final class LocksResourceTest extends ResourceTest {
     private static final Sequencer SEQUENCER = new Sequencer(NAME.path(), LockMode.EXCLUSIVE, 9, 8, 77);
     private static final Reply GRANTED =
             new Reply.Granted(new Grant(NAME.path(), LockMode.EXCLUSIVE, "s1", SEQUENCER, 77, 8, 9), 11_000);
-    private static final Reply.Holder HOLDER = new Reply.Holder("s1", "me", LockMode.EXCLUSIVE, 77, 1234, "why");
+    private static final Reply.Holder HOLDER = new Reply.Holder("s1", "me", LockMode.EXCLUSIVE, 77, 1234, "why", null);
 
     @Test
     void aGrantHasAllFields() {
@@ -153,8 +153,8 @@ final class LocksResourceTest extends ResourceTest {
     @Test
     void lockShowsHoldersAndWaiters() {
         Reply.Waiter waiter = new Reply.Waiter("s2", "", LockMode.SHARED, -1);
-        replica.answer(
-                call -> new Reply.LockState(NAME.path(), LockMode.EXCLUSIVE, 8, List.of(HOLDER), List.of(waiter)));
+        replica.answer(call ->
+                new Reply.LockState(NAME.path(), LockMode.EXCLUSIVE, 8, List.of(HOLDER), List.of(waiter), 0, null));
 
         Wire.Response response = server.get(LOCK);
 
@@ -189,7 +189,7 @@ final class LocksResourceTest extends ResourceTest {
 
     @Test
     void theListOfLocksContinuesAfterAName() {
-        Reply.LockState free = new Reply.LockState("/ls/paris/a b", null, 1, List.of(), List.of());
+        Reply.LockState free = new Reply.LockState("/ls/paris/a b", null, 1, List.of(), List.of(), 0, null);
         replica.answer(call -> new Reply.LockPage(List.of(free), "/ls/paris/a b"));
 
         JsonObject page = server.get("/v1/locks?prefix=%2Fls%2Flocal%2Fa+b&limit=1&consistency=linearizable")
@@ -292,7 +292,7 @@ final class LocksResourceTest extends ResourceTest {
 
     @Test
     void idempotencyKeyIsIgnoredOnGet() {
-        replica.answer(call -> new Reply.LockState(NAME.path(), null, 0, List.of(), List.of()));
+        replica.answer(call -> new Reply.LockState(NAME.path(), null, 0, List.of(), List.of(), 0, null));
 
         server.get(LOCK, "Idempotency-Key: k");
 

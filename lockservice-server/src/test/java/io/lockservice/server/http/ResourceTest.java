@@ -18,10 +18,10 @@ abstract class ResourceTest {
     }
 
     static Stat file(String name, int length) {
-        return new Stat(name, NodeKind.FILE, false, null, 3, 7, 1, 2, 0, 0xABCL, length, 0, 30, 40);
+        return new Stat(name, NodeKind.FILE, false, null, 3, 7, 1, 2, 0, 0xABCL, length, 0, 30, 40, 0, 0, null, null);
     }
 
     static Stat directory(String name) {
-        return new Stat(name, NodeKind.DIRECTORY, true, "s1", 4, 0, 0, 0, 5, -1L, 0, 6, 31, 41);
+        return new Stat(name, NodeKind.DIRECTORY, true, "s1", 4, 0, 0, 0, 5, -1L, 0, 6, 31, 41, 0, 0, null, null);
     }
 }

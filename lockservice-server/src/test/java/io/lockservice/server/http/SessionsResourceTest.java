@@ -151,7 +151,7 @@ final class SessionsResourceTest extends ResourceTest {
 
     @Test
     void numbersTheEventsOfASession() {
-        Event changed = new Event(9, 1, Event.Type.CONTENT_CHANGED, "/ls/paris/f", null, null, 0);
+        Event changed = new Event(9, 1, Event.Type.CONTENT_CHANGED, "/ls/paris/f", null, null, 0, null, 0, null, null);
         replica.answer(call -> new Reply.KeptAlive(
                 12_000,
                 12_000,
@@ -190,7 +190,7 @@ final class SessionsResourceTest extends ResourceTest {
         Sequencer sequencer = new Sequencer("/ls/paris/a b", LockMode.SHARED, 3, 4, 5);
         Grant grant = new Grant("/ls/paris/a b", LockMode.SHARED, "s1", sequencer, 5, 4, 3);
         replica.answer(call -> new Reply.SessionDetail(
-                new SessionSummary("s1", "me", 12_000, -1, Map.of("host", "h")),
+                new SessionSummary("s1", "me", 12_000, -1, Map.of("host", "h"), null),
                 List.of(grant),
                 List.of("/ls/paris/w"),
                 List.of("/ls/paris/e"),
@@ -199,7 +199,8 @@ final class SessionsResourceTest extends ResourceTest {
                         "/ls/paris/o",
                         9,
                         List.of(HandleMode.READ, HandleMode.CHANGE_ACL),
-                        List.of(Event.Type.LOCK_REQUESTED)))));
+                        List.of(Event.Type.LOCK_REQUESTED))),
+                null));
 
         JsonObject json =
                 server.get("/v1/sessions/s1?consistency=stale&maxStaleMs=250").json();
@@ -237,7 +238,7 @@ final class SessionsResourceTest extends ResourceTest {
 
     @Test
     void pagesContinueAfterThePreviousOne() {
-        SessionSummary session = new SessionSummary("s1", "", 1000, 900, Map.of());
+        SessionSummary session = new SessionSummary("s1", "", 1000, 900, Map.of(), null);
         replica.answer(call -> new Reply.SessionPage(List.of(session), "s1"));
 
         String next = server.get("/v1/sessions?limit=1").json().getString("next");

@@ -393,7 +393,8 @@ final class StrictnessTest {
                 "Idempotency-Key: a\r\nIdempotency-Key: b"
             })
     void idempotencyKeyOfAReadIsIgnored(String key) {
-        server.replica.answer(call -> new Reply.LockState("/ls/paris/a", LockMode.SHARED, 1, List.of(), List.of()));
+        server.replica.answer(
+                call -> new Reply.LockState("/ls/paris/a", LockMode.SHARED, 1, List.of(), List.of(), 0, null));
         for (String method : List.of("GET", "HEAD")) {
             assertEquals(200, server.send(method, LOCK, "", key).status(), method);
         }

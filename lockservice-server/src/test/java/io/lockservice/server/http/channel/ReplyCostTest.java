@@ -24,7 +24,25 @@ class ReplyCostTest {
         byte[] bytes = new byte[length];
         Arrays.fill(bytes, each);
         Content content = new Content(bytes);
-        Stat stat = new Stat("/ls/paris/x", NodeKind.FILE, false, null, 3, 7, 1, 2, 0, -1L, length, 0, 30, 1L << 40);
+        Stat stat = new Stat(
+                "/ls/paris/x",
+                NodeKind.FILE,
+                false,
+                null,
+                3,
+                7,
+                1,
+                2,
+                0,
+                -1L,
+                length,
+                0,
+                30,
+                1L << 40,
+                0,
+                0,
+                null,
+                null);
         JsonText.Writing fields = json -> {
             NodeJson.stat(json, stat);
             NodeJson.content(json, content);

@@ -19,8 +19,9 @@ import org.junit.jupiter.api.Test;
 class EventBatchTest {
     @Test
     void aBatchKeepsAContentThatIsReplacedWhileItWaits() {
-        Stat stat = new Stat("/ls/paris/app", NodeKind.FILE, false, null, 3, 1, 0, 0, 0, 0, 5, 0, 3, 3);
-        Event written = new Event(3, 1, Event.Type.NODE_CREATED, stat.name(), stat, null, 0);
+        Stat stat =
+                new Stat("/ls/paris/app", NodeKind.FILE, false, null, 3, 1, 0, 0, 0, 0, 5, 0, 3, 3, 0, 0, null, null);
+        Event written = new Event(3, 1, Event.Type.NODE_CREATED, stat.name(), stat, null, 0, null, 0, null, null);
         Reply page = new Reply.EventPage(List.of(written), EventPosition.after(3), false);
         Map<Stat, Content> files = new HashMap<>(Map.of(stat, new Content("first".getBytes(UTF_8))));
 

@@ -18,9 +18,11 @@ final class SessionEventsTest {
     private static final String NAME = "/ls/test/file";
     private static final Content CONTENT = new Content("x".repeat(4_000).getBytes(StandardCharsets.UTF_8));
     private static final Stat STAT =
-            new Stat(NAME, NodeKind.FILE, false, null, 1, 2, 0, 0, 0, 7, CONTENT.length(), 0, 1, 2);
+            new Stat(NAME, NodeKind.FILE, false, null, 1, 2, 0, 0, 0, 7, CONTENT.length(), 0, 1, 2, 0, 0, null, null);
     private static final SessionEvent WRITTEN = new SessionEvent(
-            1, new SessionEvent.Happened(new Event(2, 0, Event.Type.CONTENT_CHANGED, NAME, STAT, null, 0)));
+            1,
+            new SessionEvent.Happened(
+                    new Event(2, 0, Event.Type.CONTENT_CHANGED, NAME, STAT, null, 0, null, 0, null, null)));
 
     private long nowNanos;
     private final SessionEvents events =
