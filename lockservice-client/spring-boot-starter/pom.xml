@@ -103,11 +103,6 @@
       <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>com.github.siom79.japicmp</groupId>
-      <artifactId>japicmp</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- What the application in docs/using/spring-boot.md has. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -161,7 +161,6 @@
               <testExcludes>
                 <exclude>**/HealthTest.java</exclude>
                 <exclude>**/DocumentTest.java</exclude>
-                <exclude>**/PublicApiTest.java</exclude>
                 <exclude>**/StarterReferenceTest.java</exclude>
                 <!-- These take long. StopTest and InstanceStatusTest cover what depends on Spring's version in them. -->
                 <exclude>**/ElectionTest.java</exclude>

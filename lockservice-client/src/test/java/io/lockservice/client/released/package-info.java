@@ -1,4 +1,4 @@
-/** Tests which types the library offers, and keeps for released programs. */
+/** Tests which types the library offers to applications, and the names of their methods. */
 @NullMarked
 package io.lockservice.client.released;
 

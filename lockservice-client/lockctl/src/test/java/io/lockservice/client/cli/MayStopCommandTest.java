@@ -133,13 +133,9 @@ class MayStopCommandTest {
                 ran -> ran.err().contains(advice));
     }
 
-    static List<Release> oldRelease() {
-        return List.of(Release.PREVIOUS.withServerBuilt());
-    }
-
     @ParameterizedTest
-    @MethodSource("oldRelease")
-    @Tag("releases")
+    @MethodSource("io.lockservice.process.Release#onlyPrevious")
+    @Tag("clients")
     void replicasOfThePreviousReleaseAreJudgedToo(Release release, @TempDir Path directory) throws Exception {
         try (CellProcesses cell = new CellProcesses(directory)) {
             cell.useRelease(release);

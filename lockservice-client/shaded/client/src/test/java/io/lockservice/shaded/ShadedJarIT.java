@@ -188,14 +188,10 @@ class ShadedJarIT {
 
     @ParameterizedTest
     @MethodSource("io.lockservice.process.Release#onlyPrevious")
-    void aProgramCompiledAgainstAReleaseRuns(Release release, LockServiceCell cell, @TempDir Path directory)
+    void aProgramCompiledAgainstThePreviousReleaseRuns(Release release, LockServiceCell cell, @TempDir Path directory)
             throws Exception {
         Path classes = compile(
-                directory,
-                "io.lockservice.client.released.ReleasedService.main(urls);",
-                "-cp",
-                release.jar(Release.Part.INTERFACE).toString(),
-                "../../system-tests/src/test/java/io/lockservice/client/released/ReleasedService.java");
+                directory, "", "-cp", release.jar(Release.Part.INTERFACE).toString());
         run(cell, List.of(), "-cp", String.join(File.pathSeparator, classes.toString(), API, SHADED), "app.Main");
     }
 

@@ -12,9 +12,6 @@ import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.CellApi;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Needs;
-import io.lockservice.process.Programs;
-import io.lockservice.process.Release;
-import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,8 +54,6 @@ class ObserverClientsTest {
             // The cell does not know this name, just as it does not know that of a proxy.
             List<Driver> far = holders(observer.replace("127.0.0.1", "localhost") + "," + voter);
             List<Driver> central = holders(voter);
-            central.add(holder(Language.JAVA, releasedJava(), voter));
-            awaitAt(OBSERVER, List.of(holder(Language.JAVA, releasedJava(), observer)));
             awaitAt(OBSERVER, far);
             Drivers.each(far, driver -> driver.send("watch", "/ls/local/setting"));
 
@@ -130,12 +125,6 @@ class ObserverClientsTest {
             cell.start(1);
             awaitAt(1, all);
         }
-    }
-
-    /** Version 9 is the last that knows no observers. */
-    private static List<String> releasedJava() {
-        String classPath = Release.PREVIOUS.clientClassPath() + File.pathSeparator + "target/test-classes";
-        return Programs.java(JavaDriver.class, classPath, Language.QUICK_JVM);
     }
 
     private List<Driver> holders(String urls) throws Exception {

@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.Needs;
-import io.lockservice.process.Programs;
-import io.lockservice.process.Release;
-import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,19 +100,6 @@ class RandomLivesTest {
     /** No lease ends here, so the planted fault alone decides. */
     private Life lifeWithAFault(String write) {
         return new Life(new Actor.Stage(cell, directory, Duration.ofMinutes(10), TIMEOUT), new Random(0), write);
-    }
-
-    /** The Java client of version 9 has this fault. */
-    @Test
-    @Tag("clients")
-    void aCandidacyThatEndsWithAFailedCallIsCaught() throws Exception {
-        String classPath = Release.PREVIOUS.clientClassPath() + File.pathSeparator + "target/test-classes";
-        try (Life life = lifeWithAFault("write")) {
-            life.add(Language.JAVA, Programs.java(JavaDriver.class, classPath, Language.QUICK_JVM), false);
-            life.suffer(Life.Event.SHORT_OUTAGE);
-            assertCaught("somebody leads", () -> life.assertSomebodyLeads(LEASE));
-            assertCaught("java is no candidate any more", life::assertAllAreCandidates);
-        }
     }
 
     @Test

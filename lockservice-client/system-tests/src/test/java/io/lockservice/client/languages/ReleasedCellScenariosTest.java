@@ -11,9 +11,4 @@ class ReleasedCellScenariosTest extends ScenariosTest {
     void prepare(CellProcesses replicas) {
         replicas.useRelease(Release.PREVIOUS);
     }
-
-    @Override
-    boolean keepsLockOfDeletedFile() {
-        return Release.PREVIOUS.version() > 10;
-    }
 }

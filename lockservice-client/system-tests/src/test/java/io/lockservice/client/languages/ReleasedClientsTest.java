@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.Operation;
-import io.lockservice.client.released.ReleasedSources;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Release;
@@ -18,7 +17,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -32,15 +30,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReleasedClientsTest {
     private static final String REQUIRES = " requires ";
 
-    static Stream<Arguments> clients() {
-        return ReleasedSources.all().stream()
-                .flatMap(release -> Language.SMALL.stream().map(language -> Arguments.of(release, language)));
+    static List<Language> clients() {
+        return Language.SMALL;
     }
 
     @ParameterizedTest
     @MethodSource("clients")
-    void theReleasedApiStays(ReleasedSources release, Language language, @TempDir Path sources) throws Exception {
-        release.unpack("lockservice-client/" + language, sources);
+    void theReleasedApiStays(Language language, @TempDir Path sources) throws Exception {
+        Release.PREVIOUS.copy("lockservice-client/" + language, sources);
         List<String> released = api(language, sources);
         List<String> current = api(language, language.sources());
         assertTrue(released.contains("Client"), released::toString);
@@ -66,7 +63,7 @@ class ReleasedClientsTest {
                         "TypeScript is not installed: run `npm ci` in " + language.sources());
                 yield "node test/api.js";
             }
-            case JAVA, LOCKCTL -> throw new IllegalArgumentException("PublicApiTest checks the Java client");
+            case JAVA, LOCKCTL -> throw new IllegalArgumentException("ReleasedManualTest checks the Java client");
         };
         return Language.shell(language.sources(), Map.of("CLIENT", sources.toString()), printer + " \"$CLIENT\"")
                 .lines()
@@ -76,9 +73,8 @@ class ReleasedClientsTest {
 
     @ParameterizedTest
     @MethodSource("clients")
-    void theReleasedClientWorksWithTheCurrentCell(ReleasedSources release, Language language, @TempDir Path sources)
-            throws Exception {
-        release.unpack("lockservice-client/" + language, sources);
+    void theReleasedClientWorksWithTheCurrentCell(Language language, @TempDir Path sources) throws Exception {
+        Release.PREVIOUS.copy("lockservice-client/" + language, sources);
         try (LockServiceCell cell = LockServiceCell.builder().replicas(1).start();
                 Driver driver = new Driver(language, sources, settings(cell))) {
             useFiles(driver, "/ls/local/app/file");
@@ -94,7 +90,6 @@ class ReleasedClientsTest {
         }
     }
 
-    /** A pin does no harm in a cell that has gone back to a version without ids. */
     @ParameterizedTest
     @MethodSource("io.lockservice.process.Release#onlyPrevious")
     void theCurrentClientsWorkWithTheReleasedCell(Release release, @TempDir Path directory) throws Exception {
@@ -102,7 +97,7 @@ class ReleasedClientsTest {
             cell.members(1);
             cell.useRelease(release);
             cell.start(1);
-            String id = cell.awaitCell(any -> true).path("id").asText("0123456789abcdef");
+            String id = cell.awaitCell(any -> true).path("id").asText();
             for (String pin : List.of("", id)) {
                 Map<String, String> variables = Map.of("LOCKSERVICE_CELL", cell.urls()[0], "LOCKSERVICE_CELL_ID", pin);
                 try (Drivers drivers =

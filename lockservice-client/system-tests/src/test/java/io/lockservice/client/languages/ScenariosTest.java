@@ -73,10 +73,6 @@ class ScenariosTest {
         return true;
     }
 
-    boolean keepsLockOfDeletedFile() {
-        return true;
-    }
-
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         cell = new CellProcesses(directory, "-XX:+UseSerialGC");
@@ -256,13 +252,9 @@ class ScenariosTest {
                 assertEquals("[count]", driver.ask("list", jobs));
                 assertEquals("true", driver.ask("delete", jobs + "/count"));
                 driver.await("(seen -)", 1);
-                if (keepsLockOfDeletedFile()) {
-                    assertEquals(
-                            1,
-                            get(path("locks", driver, "jobs/count"))
-                                    .get("holders")
-                                    .size());
-                }
+                assertEquals(
+                        1,
+                        get(path("locks", driver, "jobs/count")).get("holders").size());
                 assertEquals("error generation-mismatch", driver.ask("write", jobs + "/count", "2", version));
                 driver.ask("write", jobs + "/import/state", "1");
                 assertEquals("[state]", driver.ask("list", jobs + "/import"));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.process.Programs;
+import io.lockservice.process.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,9 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The chart accepts and uses the values of each released chart. */
 @Tag("long")
@@ -36,14 +36,9 @@ class ReleasedChartTest {
     private static final String FALLBACK = ",config.dns.staleTtlMs=1000,dns.fallback.enabled=true,"
             + "dns.fallback.service.type=LoadBalancer,dns.fallback.service.loadBalancerSourceRanges={10.1.0.0/16}";
 
-    static List<ReleasedSources> releases() {
-        return ReleasedSources.all();
-    }
-
-    @ParameterizedTest
-    @MethodSource("releases")
-    void theSchemaAcceptsWhatTheReleasedOneAccepted(ReleasedSources release, @TempDir Path chart) throws IOException {
-        release.unpack(DIRECTORY, chart);
+    @Test
+    void theSchemaAcceptsWhatTheReleasedOneAccepted(@TempDir Path chart) throws IOException {
+        Release.PREVIOUS.copy(DIRECTORY, chart);
         Map<String, JsonNode> current = schemas(CURRENT);
         List<String> breaks = new ArrayList<>();
         schemas(chart).forEach((name, released) -> {
@@ -80,10 +75,9 @@ class ReleasedChartTest {
         return oneOrMany.isArray() ? oneOrMany.valueStream().toList() : List.of(oneOrMany);
     }
 
-    @ParameterizedTest
-    @MethodSource("releases")
-    void eachReleasedValueChangesWhatHelmRenders(ReleasedSources release, @TempDir Path chart) throws Exception {
-        release.unpack(DIRECTORY, chart);
+    @Test
+    void eachReleasedValueChangesWhatHelmRenders(@TempDir Path chart) throws Exception {
+        Release.PREVIOUS.copy(DIRECTORY, chart);
         String unchanged = render(chart, FEATURES);
         assertEquals(unchanged, render(chart, FEATURES), "This test needs a chart without random parts");
         List<String> ignored = new ArrayList<>();

@@ -6,25 +6,18 @@ import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.spi.ToolProvider;
 
-/** Loads the client of a release and this package's programs. The libraries are the current ones. */
+/** Loads the client of the previous release and this package's programs. The libraries are the current ones. */
 final class ReleasedClasses extends URLClassLoader {
-    /** The protocol versions of all releases. Builds their clients, because no test's timeout runs yet. */
-    static List<Integer> versions() {
-        List.of(Release.PREVIOUS).forEach(Release::clientJars);
-        return List.of(Release.PREVIOUS).stream().map(Release::version).toList();
-    }
-
-    /** Compiles a program against a release and nothing newer. The class that this returns links to the current client. */
-    static Class<?> compiledAgainst(int version, Class<?> program, Path directory)
+    /** Compiles a program against the previous release and nothing newer. The class that this returns links to the current client. */
+    static Class<?> compiledAgainstRelease(Class<?> program, Path directory)
             throws IOException, ClassNotFoundException {
         String path = Release.PREVIOUS.clientClassPath();
         String source = "src/test/java/" + program.getName().replace('.', '/') + ".java";
         ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
         if (javac.run(System.out, System.err, "-proc:none", "-cp", path, "-d", directory.toString(), source) != 0) {
-            throw new AssertionError(source + " may use only what version " + version + " has");
+            throw new AssertionError(source + " may use only what the previous release has");
         }
         return new URLClassLoader(new URL[] {directory.toUri().toURL()}, program.getClassLoader()) {
             @Override
@@ -36,8 +29,8 @@ final class ReleasedClasses extends URLClassLoader {
         }.loadClass(program.getName());
     }
 
-    ReleasedClasses(int version, URL... first) throws MalformedURLException {
-        super(first, ReleasedClasses.class.getClassLoader());
+    ReleasedClasses() throws MalformedURLException {
+        super(new URL[0], ReleasedClasses.class.getClassLoader());
         for (Path jar : Release.PREVIOUS.clientJars()) {
             addURL(jar.toUri().toURL());
         }

@@ -3,6 +3,7 @@ package io.lockservice.client.released;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Release;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Constructor;
@@ -10,22 +11,34 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
-/** Scripts that call the {@code lockctl} of a release still find its commands and options. */
+/** Scripts that call the {@code lockctl} of the previous release still find its commands and options. */
 @Tag("long")
 class ReleasedOptionsTest {
-    @ParameterizedTest
-    @MethodSource("io.lockservice.client.released.ReleasedClasses#versions")
-    void noCommandOrOptionIsMissing(int version) throws Exception {
-        try (ReleasedClasses released = new ReleasedClasses(version)) {
+    /** The help of that release lists these only as old names. */
+    private static final Pattern OLD_NAMES = Pattern.compile("lockctl (acl close( .*)?|certs --withdraw)");
+
+    @BeforeAll
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    static void buildRelease() {
+        Release.PREVIOUS.withServerBuilt();
+    }
+
+    @Test
+    void noCommandOrOptionIsMissing() throws Exception {
+        try (ReleasedClasses released = new ReleasedClasses()) {
             Set<String> lost = options(released);
             assertTrue(lost.contains("lockctl put --parents"), "nothing was compared");
             lost.removeAll(options(getClass().getClassLoader()));
+            lost.removeIf(OLD_NAMES.asMatchPredicate());
             assertEquals(Set.of(), lost);
         }
     }
@@ -44,9 +57,7 @@ class ReleasedOptionsTest {
                         InputStream.class, PrintStream.class, PrintStream.class, Map.class, boolean.class)
                 .newInstance(InputStream.nullInputStream(), System.out, System.err, Map.of(), false);
         Set<String> options = new TreeSet<>();
-        // The method of the first release has no parameter.
-        Object[] arguments = line.getParameterCount() == 0 ? new Object[0] : new Object[] {new String[0]};
-        add("lockctl", (CommandLine) line.invoke(create.newInstance(streams), arguments), options);
+        add("lockctl", (CommandLine) line.invoke(create.newInstance(streams), (Object) new String[0]), options);
         return options;
     }
 

@@ -16,8 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
 
-/** Uses a semaphore and barriers by the first release's API alone. A step returns its result, or the code of its failure. */
-@SuppressWarnings("deprecation") // It stands for a program that was written against a release.
+/** Uses a semaphore and barriers with only the API of the previous release. A step returns its result, or the code of its failure. */
 public final class ReleasedRecipes implements BiFunction<String, Integer, CompletableFuture<String>>, AutoCloseable {
     private final LockServiceClient client;
     private final Session session;
@@ -45,8 +44,8 @@ public final class ReleasedRecipes implements BiFunction<String, Integer, Comple
         DistributedSemaphore semaphore = DistributedSemaphore.of(session, directory + "/semaphore", number);
         DistributedBarrier gate = DistributedBarrier.of(client, directory + "/gate");
         return switch (step) {
-            case "try" -> semaphore.tryAcquire(PermitOptions.defaults()).map(permits::add);
-            case "acquire" -> semaphore.acquire(PermitOptions.defaults()).map(permits::add);
+            case "try" -> semaphore.tryAcquireAsync(PermitOptions.defaults()).map(permits::add);
+            case "acquire" -> semaphore.acquireAsync(PermitOptions.defaults()).map(permits::add);
             case "release" -> permits.remove().release().map(true);
             case "set" -> gate.set();
             case "setFor" -> gate.setFor(session);
@@ -54,13 +53,13 @@ public final class ReleasedRecipes implements BiFunction<String, Integer, Comple
             case "remove" -> gate.remove().map(true);
             case "enter" ->
                 DistributedDoubleBarrier.of(session, directory + "/rounds", number)
-                        .enter()
+                        .enterAsync()
                         .future()
                         .map(pass -> {
                             passes.add(pass);
                             return pass.round();
                         });
-            case "leave" -> passes.remove().leave().future().map(true);
+            case "leave" -> passes.remove().leaveAsync().future().map(true);
             default -> throw new IllegalArgumentException(step);
         };
     }

@@ -6,34 +6,41 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
+import io.lockservice.process.Release;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** A program of a release runs with its own client and with the current one, and the two share semaphores and barriers. */
+/** A program of the previous release runs with its own client and with the current one, and the two share semaphores and barriers. */
 @Timeout(120)
 @LockServiceTest(replicas = 1)
 @Tag("long")
 class ReleasedRecipesTest {
-    @ParameterizedTest(name = "version {0}")
-    @MethodSource("io.lockservice.client.released.ReleasedClasses#versions")
-    void theyCountEachOther(int version, LockServiceCell cell, @TempDir Path classes) throws Exception {
+    @BeforeAll
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    static void buildRelease() {
+        Release.PREVIOUS.withServerBuilt();
+    }
+
+    @Test
+    void theyCountEachOther(LockServiceCell cell, @TempDir Path classes) throws Exception {
         String directory = "/ls/local/" + UUID.randomUUID();
         // The class loader stays open: the client's threads may load classes while they end.
-        try (AutoCloseable loaded = (AutoCloseable) new ReleasedClasses(version)
+        try (AutoCloseable loaded = (AutoCloseable) new ReleasedClasses()
                         .loadClass(ReleasedRecipes.class.getName())
                         .getConstructor(String[].class, String.class)
                         .newInstance(cell.urls(), directory);
                 AutoCloseable upgraded =
-                        (AutoCloseable) ReleasedClasses.compiledAgainst(version, ReleasedRecipes.class, classes)
+                        (AutoCloseable) ReleasedClasses.compiledAgainstRelease(ReleasedRecipes.class, classes)
                                 .getConstructor(String[].class, String.class)
                                 .newInstance(cell.urls(), directory)) {
             @SuppressWarnings("unchecked")
@@ -43,8 +50,7 @@ class ReleasedRecipesTest {
             permits(current, released);
             permits(released, current);
             crowd(current, released);
-            // Before version 7, a barrier that is closed for a session belongs to that session alone.
-            gate(current, released, version < 7 ? "barrier-owned" : "false");
+            gate(current, released);
             rounds(current, released);
             rounds(released, current);
         }
@@ -83,14 +89,13 @@ class ReleasedRecipesTest {
 
     private static void gate(
             BiFunction<String, Integer, CompletableFuture<String>> current,
-            BiFunction<String, Integer, CompletableFuture<String>> released,
-            String closedAgain) {
+            BiFunction<String, Integer, CompletableFuture<String>> released) {
         assertEquals("true", current.apply("setFor", 1).join());
         assertEquals("true", released.apply("isSet", 1).join());
         released.apply("remove", 1).join();
         assertEquals("true", released.apply("setFor", 1).join());
-        assertEquals(closedAgain, current.apply("set", 1).join());
-        assertEquals(closedAgain, current.apply("setFor", 1).join());
+        assertEquals("false", current.apply("set", 1).join());
+        assertEquals("false", current.apply("setFor", 1).join());
     }
 
     private static void rounds(

@@ -1,4 +1,4 @@
-/** Tests that programs of each release keep working. */
+/** Tests that programs of the previous release keep working. */
 @NullMarked
 package io.lockservice.client.released;
 

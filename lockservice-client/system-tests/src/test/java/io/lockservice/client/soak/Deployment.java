@@ -10,12 +10,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Runs the replicas of a day as the packages do. */
 final class Deployment {
-    /** The version of an earlier server that is to run instead. */
-    static final @Nullable Integer RELEASE = Integer.getInteger("day.release");
+    /** Whether the replicas run the previous release instead of the current code. */
+    static final boolean RUNS_PREVIOUS = Boolean.getBoolean("day.previous");
 
     static final int CORES =
             Integer.getInteger("day.cores", Runtime.getRuntime().availableProcessors());
@@ -34,7 +33,7 @@ final class Deployment {
         cell.processes.useJar(JAR);
         // Linux divides CPU time among sessions first, so the fleet's many threads cannot starve a replica.
         cell.processes.startThrough("setpriv", "--pdeathsig", "KILL", "setsid");
-        if (RELEASE != null) {
+        if (RUNS_PREVIOUS) {
             cell.processes.useRelease(Release.PREVIOUS);
         }
         cell.members.forEach(cell.processes::start);

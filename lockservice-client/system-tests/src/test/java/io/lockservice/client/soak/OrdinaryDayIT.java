@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
  *   <li>{@code day.cpuPercent} (default: 15): the part of the time in which a starved replica runs, up to 25.
  *   <li>{@code day.cores} (default: the machine's): the cores for which the day chooses the replicas' options and the fleet.
  *   <li>{@code day.observer} (default: {@code true}): whether the cell has an observer.
- *   <li>{@code day.release}: the version of an earlier server, which runs without an observer.
+ *   <li>{@code day.previous}: {@code true} runs the server of the previous release.
  * </ul>
  */
 @Tag("day")
@@ -42,8 +42,7 @@ class OrdinaryDayIT {
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void nobodyGetsAnErrorNoLockIsLostAndNoAlertFires() throws Exception {
-        boolean hasObserver =
-                Deployment.RELEASE == null && Boolean.parseBoolean(System.getProperty("day.observer", "true"));
+        boolean hasObserver = Boolean.parseBoolean(System.getProperty("day.observer", "true"));
         Duration pace = Duration.ofSeconds(Integer.getInteger("day.seconds", 50));
         Path directory = Deployment.newDirectory();
         try (SoakCell cell = new SoakCell(directory, Deployment.jvmOptions(directory), DEPLOYED_TLS, hasObserver)) {

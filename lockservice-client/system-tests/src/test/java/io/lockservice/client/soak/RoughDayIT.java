@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
  * Runs a {@link RoughDay}. Its packet filters and mounts must not outlast it, so it has a process with namespaces of its own. Needs
  * root.
  *
- * <p>{@code day.steps} and {@code day.release} work as in {@link OrdinaryDayIT}. {@code day.holders} sets the programs of each language
+ * <p>{@code day.steps} and {@code day.previous} work as in {@link OrdinaryDayIT}. {@code day.holders} sets the programs of each language
  * on each way, and {@code day.outageMs} the length of the outage, as in {@code .ci/test RoughDayIT -Dday.steps=outage -Dday.holders=1}.
  */
 @Tag("rough")
@@ -36,7 +36,7 @@ class RoughDayIT {
     @Test
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void noHolderLosesItsLock() throws Exception {
-        if (Deployment.RELEASE != null) {
+        if (Deployment.RUNS_PREVIOUS) {
             // That build may need the network.
             Release.PREVIOUS.withServerBuilt();
         }

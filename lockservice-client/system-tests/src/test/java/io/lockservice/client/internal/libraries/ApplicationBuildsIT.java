@@ -18,7 +18,6 @@ import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.grpc.GrpcProgram;
-import io.lockservice.client.released.ReleasedProgram;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.process.MavenBuilds;
@@ -127,7 +126,7 @@ class ApplicationBuildsIT {
         "vertx-5.0, true, EVENT_LOOP"
     })
     void programsWork(String build, boolean byChannel, String threadingModel) throws Exception {
-        assertEquals(ReleasedProgram.EXPECTED, apply(build, ReleasedProgram.class, byChannel));
+        assertEquals(ClientProgram.EXPECTED, apply(build, ClientProgram.class, byChannel));
         assertEquals("hello, greeter", apply(build, VertxProgram.class, threadingModel));
     }
 
@@ -193,7 +192,7 @@ class ApplicationBuildsIT {
     void anUnfitLibraryIsExplained(String build, String program, Library library, String found) {
         String message = failure(
                 switch (program) {
-                    case "client" -> () -> apply(build, ReleasedProgram.class, true);
+                    case "client" -> () -> apply(build, ClientProgram.class, true);
                     case "verticle" -> () -> apply(build, VertxProgram.class, "EVENT_LOOP");
                     case "grpc" -> () -> call(build, GrpcProgram.class, urls);
                     default -> () -> call(build, KitProgram.class, false);

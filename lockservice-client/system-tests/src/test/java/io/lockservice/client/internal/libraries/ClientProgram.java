@@ -1,4 +1,4 @@
-package io.lockservice.client.released;
+package io.lockservice.client.internal.libraries;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -9,13 +9,13 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.json.NodeJson;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.node.EventType;
 import io.lockservice.client.node.Nodes;
 import io.lockservice.client.node.OpenOptions;
+import io.lockservice.client.protocol.NodeJson;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.vertx.core.Future;
@@ -26,9 +26,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/** Uses files, events, locks and services by the first release's API alone, and reports what it sees. */
-@SuppressWarnings("deprecation") // It stands for a program that was written against a release.
-public final class ReleasedProgram implements BiFunction<String[], Boolean, List<String>> {
+/** Uses files, events, locks and services, and reports what it sees. */
+public final class ClientProgram implements BiFunction<String[], Boolean, List<String>> {
     /** What it must see. */
     public static final List<String> EXPECTED = List.of(
             "read blue",
@@ -76,9 +75,9 @@ public final class ReleasedProgram implements BiFunction<String[], Boolean, List
     }
 
     private void locks(DistributedLock first, DistributedLock second) {
-        HeldLock held = first.acquire(LOCK, LockOptions.exclusive()).await();
-        seen.add("held lock: " + refusal(second.tryAcquire(LOCK, LockOptions.exclusive())));
-        Future<HeldLock> waiting = second.acquire(LOCK, LockOptions.exclusive());
+        HeldLock held = first.acquireAsync(LOCK, LockOptions.exclusive()).await();
+        seen.add("held lock: " + refusal(second.tryAcquireAsync(LOCK, LockOptions.exclusive())));
+        Future<HeldLock> waiting = second.acquireAsync(LOCK, LockOptions.exclusive());
         held.release().await();
         seen.add("token grows: " + (waiting.await().token() > held.token()));
     }
