@@ -80,7 +80,6 @@
     <errorprone.version>2.54.0</errorprone.version>
     <grpc.version>1.86.0</grpc.version>
     <jackson.version>2.23.1</jackson.version>
-    <japicmp.version>1.1.0</japicmp.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jmustache.version>1.17</jmustache.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -202,11 +201,6 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>4.4.1</version>
-      </dependency>
-      <dependency>
-        <groupId>com.github.siom79.japicmp</groupId>
-        <artifactId>japicmp</artifactId>
-        <version>${japicmp.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -536,7 +530,7 @@
             <!-- As a module, the server could not use the internal classes of Vert.x that it needs. -->
             <legacyMode>true</legacyMode>
             <!-- Not for programs. Single types are marked with @hidden instead. OfferedApiTest reads this list. -->
-            <excludePackageNames>*.client.calls:*.client.certs:*.client.credentials:*.client.engine:*.client.internal:*.client.internal.*:*.client.json:*.client.protocol:*.client.time:*.client.transport.channel:*.spring.boot.*:io.lockservice.spi:io.lockservice.testkit.isolated</excludePackageNames>
+            <excludePackageNames>*.client.calls:*.client.certs:*.client.credentials:*.client.engine:*.client.internal:*.client.internal.*:*.client.protocol:*.client.time:*.client.transport.channel:*.spring.boot.*:io.lockservice.spi:io.lockservice.testkit.isolated</excludePackageNames>
             <quiet>true</quiet>
           </configuration>
         </plugin>

@@ -36,14 +36,10 @@ public interface AsyncLockService {
     CompletableFuture<Hold> requestLock(String name, Duration wait, LockOption... options);
 
     /** See {@link LockService#lockAll}. */
-    default CompletableFuture<Hold> requestLocks(Collection<String> names, LockOption... options) {
-        throw Providers.missing(this);
-    }
+    CompletableFuture<Hold> requestLocks(Collection<String> names, LockOption... options);
 
     /** See {@link LockService#tryLockAll}. */
-    default CompletableFuture<Hold> requestLocks(Collection<String> names, Duration wait, LockOption... options) {
-        throw Providers.missing(this);
-    }
+    CompletableFuture<Hold> requestLocks(Collection<String> names, Duration wait, LockOption... options);
 
     /**
      * Joins a leader election, like {@link LockService#elect}. The future completes when this process has left the election. To leave the
@@ -62,17 +58,13 @@ public interface AsyncLockService {
     }
 
     /** See {@link LockService#ownShards}. */
-    default CompletableFuture<Shards> ownShards(String directory, int count, Shards.Work work, LockOption... options) {
-        throw Providers.missing(this);
-    }
+    CompletableFuture<Shards> ownShards(String directory, int count, Shards.Work work, LockOption... options);
 
     /** See {@link LockService#leader}. */
     CompletableFuture<Optional<Leader>> leader(String name);
 
     /** See {@link LockService#watchLeader}. */
-    default CompletableFuture<Subscription> watchLeader(String name, Listener<Optional<Leader>> listener) {
-        throw Providers.missing(this);
-    }
+    CompletableFuture<Subscription> watchLeader(String name, Listener<Optional<Leader>> listener);
 
     /** See {@link LockService#read}. */
     CompletableFuture<Optional<CellFile>> read(String name);
@@ -95,18 +87,13 @@ public interface AsyncLockService {
     CompletableFuture<Subscription> watch(String name, Listener<Optional<CellFile>> listener);
 
     /** See {@link LockService#watchDirectory}. */
-    default CompletableFuture<Subscription> watchDirectory(
-            String directory, Listener<SortedMap<String, CellFile>> listener) {
-        throw Providers.missing(this);
-    }
+    CompletableFuture<Subscription> watchDirectory(String directory, Listener<SortedMap<String, CellFile>> listener);
 
     /** See {@link LockService#register}. */
     CompletableFuture<Registration> register(String service, Endpoint endpoint);
 
     /** See {@link LockService#register(String, Endpoint, InstanceOption...)}. */
-    default CompletableFuture<Registration> register(String service, Endpoint endpoint, InstanceOption... options) {
-        throw Providers.missing(this);
-    }
+    CompletableFuture<Registration> register(String service, Endpoint endpoint, InstanceOption... options);
 
     /** See {@link LockService#resolve}. */
     CompletableFuture<List<Endpoint>> resolve(String service, String... tags);

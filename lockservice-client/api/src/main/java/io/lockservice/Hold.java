@@ -50,12 +50,9 @@ public interface Hold extends AutoCloseable {
 
     /**
      * Returns the state of this hold. For example, you can use the state to skip an unfenced final write after the lock was lost. Like
-     * {@link #isHeld}, this method sends no request. The default implementation cannot distinguish a stop from a loss, and reports both as
-     * {@link HoldState#LOST}.
+     * {@link #isHeld}, this method sends no request.
      */
-    default HoldState state() {
-        return isHeld() ? HoldState.HELD : HoldState.LOST;
-    }
+    HoldState state();
 
     /**
      * Gives up leadership, but keeps the process in the election. This method requests a stop and returns immediately. When the callback

@@ -80,18 +80,13 @@ public interface LockService extends AutoCloseable {
      * cell itself checks only the last lock. If an operator releases one of the other locks, a write that was sent before the client
      * learned of the release can still succeed, and a sequencer that was obtained before then remains valid for a while.
      */
-    default Hold lockAll(Collection<String> names, LockOption... options) throws InterruptedException {
-        throw Providers.missing(this);
-    }
+    Hold lockAll(Collection<String> names, LockOption... options) throws InterruptedException;
 
     /**
      * Same as {@link #lockAll}, but limits the wait time like {@link #tryLock}. If the call fails, the client releases any locks that the
      * call has acquired.
      */
-    default Hold tryLockAll(Collection<String> names, Duration wait, LockOption... options)
-            throws InterruptedException {
-        throw Providers.missing(this);
-    }
+    Hold tryLockAll(Collection<String> names, Duration wait, LockOption... options) throws InterruptedException;
 
     /**
      * Joins a leader election, and runs the callback {@code work} each time this process becomes the leader. This call blocks until the
@@ -153,10 +148,7 @@ public interface LockService extends AutoCloseable {
      * @throws CellException with the code {@code shards-differ} if the group uses a different number of shards, or with another code if the
      *     cell rejects the request for another reason
      */
-    default Shards ownShards(String directory, int count, Shards.Work work, LockOption... options)
-            throws InterruptedException {
-        throw Providers.missing(this);
-    }
+    Shards ownShards(String directory, int count, Shards.Work work, LockOption... options) throws InterruptedException;
 
     /** Joins a shard group without options. This overload accepts a Kotlin trailing lambda. */
     default Shards ownShards(String directory, int count, Shards.Work work) throws InterruptedException {
@@ -173,9 +165,7 @@ public interface LockService extends AutoCloseable {
      * Calls {@code listener} with the result of {@link #leader}, initially and after each change. The delivery guarantees of {@link #watch}
      * apply.
      */
-    default Subscription watchLeader(String name, Listener<Optional<Leader>> listener) throws InterruptedException {
-        throw Providers.missing(this);
-    }
+    Subscription watchLeader(String name, Listener<Optional<Leader>> listener) throws InterruptedException;
 
     /** Returns the file's current content, or an empty result if the file does not exist. */
     Optional<CellFile> read(String name) throws InterruptedException;
@@ -229,10 +219,8 @@ public interface LockService extends AutoCloseable {
      * the directory does not exist. Changes that one transaction makes are delivered together. The client keeps all of these files in
      * memory.
      */
-    default Subscription watchDirectory(String directory, Listener<SortedMap<String, CellFile>> listener)
-            throws InterruptedException {
-        throw Providers.missing(this);
-    }
+    Subscription watchDirectory(String directory, Listener<SortedMap<String, CellFile>> listener)
+            throws InterruptedException;
 
     /**
      * Registers an instance of a service, and waits until other applications can discover it. The instance stays registered until you close
@@ -255,10 +243,7 @@ public interface LockService extends AutoCloseable {
      * Same as {@link #register(String, Endpoint)}, but for an instance that is initially down, or that has a health check. This call does
      * not wait until the instance is up.
      */
-    default Registration register(String service, Endpoint endpoint, InstanceOption... options)
-            throws InterruptedException {
-        throw Providers.missing(this);
-    }
+    Registration register(String service, Endpoint endpoint, InstanceOption... options) throws InterruptedException;
 
     /** Queries the cell for the instances of a service that are up and have all of the given tags. */
     List<Endpoint> resolve(String service, String... tags) throws InterruptedException;
@@ -289,9 +274,7 @@ public interface LockService extends AutoCloseable {
      * Notifies {@code observer} of subsequent calls and of changes in the connection state, until you close the returned subscription. This
      * method does not block.
      */
-    default Subscription observe(CellObserver observer) {
-        throw Providers.missing(this);
-    }
+    Subscription observe(CellObserver observer);
 
     /** Returns a view of this client whose calls return futures and never block. */
     AsyncLockService async();
@@ -302,9 +285,7 @@ public interface LockService extends AutoCloseable {
      *
      * @throws IllegalArgumentException if the key is empty, or is longer than 255 bytes after encoding. For a longer key, use its hash
      */
-    default String nameOf(String directory, String key) {
-        throw Providers.missing(this);
-    }
+    String nameOf(String directory, String key);
 
     /**
      * Shuts the client down gracefully. The client asks lock holders and leader callbacks to stop, and cancels pending lock requests,

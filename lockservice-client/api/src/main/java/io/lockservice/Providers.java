@@ -22,10 +22,4 @@ final class Providers {
                         + " files in META-INF/services"))
                 .get();
     }
-
-    /** Returns the exception for an interface method that was added after an application implemented the interface. */
-    static UnsupportedOperationException missing(Object implementation) {
-        return new UnsupportedOperationException(
-                implementation.getClass().getName() + " does not implement this method");
-    }
 }

@@ -5,9 +5,7 @@ import java.util.concurrent.CompletableFuture;
 /** A service instance that the client keeps registered. A registration is thread-safe. */
 public interface Registration extends AutoCloseable {
     /** Returns a future that completes when the cell has registered the instance for the first time. See {@link Subscription#started}. */
-    default CompletableFuture<Void> started() {
-        return CompletableFuture.completedFuture(null);
-    }
+    CompletableFuture<Void> started();
 
     /**
      * Reports that the instance is ready to receive traffic. This does not override a failing health check or an operator's drain. This
@@ -18,19 +16,13 @@ public interface Registration extends AutoCloseable {
      * @return a future that completes when the cell has received the status, or fails with {@link UnavailableException} if that takes
      *     longer than the client timeout
      */
-    default CompletableFuture<Void> reportUp() {
-        throw Providers.missing(this);
-    }
+    CompletableFuture<Void> reportUp();
 
     /** Reports that the instance is unhealthy, and should receive no traffic. See {@link #reportUp}. */
-    default CompletableFuture<Void> reportDown(String reason) {
-        throw Providers.missing(this);
-    }
+    CompletableFuture<Void> reportDown(String reason);
 
     /** Reports that the instance is still working, but should receive no new requests. See {@link #reportUp}. */
-    default CompletableFuture<Void> drain(String reason) {
-        throw Providers.missing(this);
-    }
+    CompletableFuture<Void> drain(String reason);
 
     /**
      * Deregisters the instance, and waits up to the client timeout for the cell to confirm. On an event loop, this method starts the

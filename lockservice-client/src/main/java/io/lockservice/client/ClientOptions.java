@@ -66,8 +66,7 @@ public final class ClientOptions {
 
     /**
      * Pins the client to the cell with this id, which {@code lockctl status} shows. Calls to any other cell fail with
-     * {@code wrong-cell-id}. That includes a cell restored from a backup, which gets a new id. Replicas older than protocol version 9 do
-     * not check the id.
+     * {@code wrong-cell-id}. That includes a cell restored from a backup, which gets a new id.
      *
      * <p>By default, or if the value is null or empty, no id is set. The client then stays with the first cell that serves it, and switches
      * to another only when the first no longer answers at any address that the client knows.

@@ -97,12 +97,6 @@ public final class Problems {
         return codes.stream().anyMatch(code -> isCode(failure, code));
     }
 
-    /** Whether the cell refused one of these fields or parameters, as an older cell does with those that it does not know. */
-    public static boolean isBadField(Throwable failure, String... fields) {
-        return isCode(failure, ProblemCode.BAD_REQUEST)
-                && List.of(fields).contains(Refusal.of(failure).field());
-    }
-
     /** The exception for a call that the client refuses itself, for example because of an invalid name. */
     public static LockServiceException of(ProblemException refusal) {
         return new LockServiceException(

@@ -46,43 +46,7 @@ public interface SessionListener {
             @Nullable Content content,
             long time,
             String principal,
-            String client) {
-        /** Creates an event without a time, a principal and a client name. */
-        public Event(
-                long seq,
-                String type,
-                String name,
-                long revision,
-                @Nullable Stat stat,
-                String session,
-                long token,
-                String reason,
-                long epoch,
-                long count,
-                @Nullable Content content) {
-            this(seq, type, name, revision, stat, session, token, reason, epoch, count, content, 0, "", "");
-        }
-
-        /** An event without content. */
-        public Event(
-                long seq,
-                String type,
-                String name,
-                long revision,
-                @Nullable Stat stat,
-                String session,
-                long token,
-                String reason,
-                long epoch,
-                long count) {
-            this(seq, type, name, revision, stat, session, token, reason, epoch, count, null);
-        }
-
-        /** Creates an event with only a sequence number, a type and the name of a node. */
-        public Event(long seq, String type, String name) {
-            this(seq, type, name, 0, null, "", 0, "", 0, 0);
-        }
-    }
+            String client) {}
 
     /** The lease was extended, see {@link Session#remainingMs()}. */
     default void renewed(Session session) {}

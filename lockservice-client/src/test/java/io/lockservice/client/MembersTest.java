@@ -4,7 +4,6 @@ import static io.lockservice.client.ClientFixture.A;
 import static io.lockservice.client.ClientFixture.B;
 import static io.lockservice.client.ClientFixture.C;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
@@ -58,18 +57,6 @@ class MembersTest {
         LockServiceClient client = clientAfterAMinute(ClientOptions.of(A));
         assertReads(client, true);
         assertEquals(List.of(A), asked("/"));
-
-        network.replica(A, ReplicaMode.REFUSING);
-        assertReads(client, true);
-    }
-
-    @Test
-    void learnsTheMembersOfACellThatCannotWaitForTheirChange() {
-        network.proxy(call -> call.path().startsWith("/v1/cell/replicas")
-                ? ScriptedNetwork.refusal(405, "method-not-allowed")
-                : null);
-        LockServiceClient client = clientAfterAMinute(ClientOptions.of(A));
-        assertTrue(network.calls().size() < 12, network.calls()::toString);
 
         network.replica(A, ReplicaMode.REFUSING);
         assertReads(client, true);

@@ -162,11 +162,4 @@ class OtherCellTest {
 
         assertThat(world.now(world.client().execute(WRITE)).cellId()).isEqualTo(own);
     }
-
-    @Test
-    void aCellThatSendsNoIdAnyMoreServesTheClient() {
-        world.cell.rebuild(8);
-
-        assertThat(ClientFixture.result(writeFor(client, 5_000)).cellId()).isEmpty();
-    }
 }

@@ -16,12 +16,8 @@ public interface Provider {
     LockService connect(Map<Setting, String> settings);
 
     /** See {@link Fence#inMemory}. */
-    default Fence fence() {
-        throw new UnsupportedOperationException("this client has no fences; use the same version of all its jars");
-    }
+    Fence fence();
 
     /** See {@link Fence#inFile}. */
-    default Fence fence(Path file) throws IOException {
-        throw new UnsupportedOperationException("this client has no fences; use the same version of all its jars");
-    }
+    Fence fence(Path file) throws IOException;
 }

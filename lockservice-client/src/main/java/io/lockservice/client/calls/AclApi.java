@@ -31,11 +31,9 @@ public final class AclApi {
 
     public record Right(boolean granted, @Nullable String acl) {}
 
-    /** An older cell sends only {@code closed}, the old name of {@code strictAcls}. */
     public record Check(
             boolean identities,
             boolean strictAcls,
-            boolean closed,
             boolean open,
             List<Named> rules,
             List<Named> nodes,
@@ -100,11 +98,6 @@ public final class AclApi {
 
     public static ApiCall<Void> turnOnStrictAcls() {
         return ApiCall.done(Operation.post(Paths.ACL_CHECK + "/strict"));
-    }
-
-    /** The old name of {@link #turnOnStrictAcls}, and the only one that an older cell knows. */
-    public static ApiCall<Void> closeCell() {
-        return ApiCall.done(Operation.post(Paths.ACL_CLOSE));
     }
 
     private static JsonObject body(@Nullable String read, @Nullable String write, @Nullable String change) {

@@ -77,7 +77,7 @@ public record ApiCall<T>(Operation operation, Function<Response, T> reader) {
         return sequencer == null ? this : with(plain -> plain.fencedBy(sequencer));
     }
 
-    /** A name that was only locked is missing, and a write creates its directories. A cell before version 10 ignores this. */
+    /** A name that was only locked is missing, and a write creates its directories. */
     public ApiCall<T> inFilesView() {
         return header("Lockservice-View", "files");
     }

@@ -17,7 +17,6 @@ public final class CellApi {
 
     private CellApi() {}
 
-    /** An older cell sends only {@code closed}, the old name of {@code strictAcls}. */
     public record Cell(
             String cell,
             long epoch,
@@ -26,9 +25,8 @@ public final class CellApi {
             int replica,
             String version,
             boolean open,
-            @Nullable Boolean identities,
-            @Nullable Boolean strictAcls,
-            @Nullable Boolean closed,
+            boolean identities,
+            boolean strictAcls,
             @Nullable Integer faultTolerance,
             @Nullable Integer level,
             @Nullable Integer oldestVersion,
@@ -41,54 +39,6 @@ public final class CellApi {
             long nodes,
             long locks,
             List<Replica> observers) {
-        /** Stays because it was released. */
-        public Cell(
-                String cell,
-                long epoch,
-                long revision,
-                @Nullable Integer leader,
-                int replica,
-                String version,
-                boolean open,
-                @Nullable Boolean identities,
-                @Nullable Boolean strictAcls,
-                @Nullable Boolean closed,
-                @Nullable Integer faultTolerance,
-                @Nullable Integer level,
-                @Nullable Integer oldestVersion,
-                String heldBack,
-                @Nullable Integer maxBodyBytes,
-                @Nullable Integer maxContentBytes,
-                long uncheckedInstances,
-                List<Replica> replicas,
-                long sessions,
-                long nodes,
-                long locks) {
-            this(
-                    cell,
-                    epoch,
-                    revision,
-                    leader,
-                    replica,
-                    version,
-                    open,
-                    identities,
-                    strictAcls,
-                    closed,
-                    faultTolerance,
-                    level,
-                    oldestVersion,
-                    heldBack,
-                    maxBodyBytes,
-                    maxContentBytes,
-                    uncheckedInstances,
-                    replicas,
-                    sessions,
-                    nodes,
-                    locks,
-                    List.of());
-        }
-
         /** The replicas and the observers. */
         public List<Replica> members() {
             return Stream.concat(replicas.stream(), observers.stream()).toList();
@@ -114,42 +64,6 @@ public final class CellApi {
             @Nullable Integer priority,
             List<Link> hears,
             JsonNode json) {
-        /** Stays because it was released. */
-        public Replica(
-                int id,
-                String host,
-                int http,
-                String incarnation,
-                String role,
-                @Nullable Boolean reachable,
-                @Nullable Long chosenSlot,
-                @Nullable Long appliedSlot,
-                @Nullable Long lagSlots,
-                @Nullable Long lastHeardMs,
-                boolean diskLow,
-                @Nullable Integer version,
-                String refusal,
-                JsonNode json) {
-            this(
-                    id,
-                    host,
-                    http,
-                    incarnation,
-                    role,
-                    reachable,
-                    chosenSlot,
-                    appliedSlot,
-                    lagSlots,
-                    lastHeardMs,
-                    diskLow,
-                    version,
-                    refusal,
-                    "",
-                    null,
-                    List.of(),
-                    json);
-        }
-
         /** Whether it is an observer, which counts for no majority. */
         public boolean observes() {
             return role.equals("observer");
@@ -164,12 +78,7 @@ public final class CellApi {
      * says whether the replica that was asked is one.
      */
     public record Members(
-            String tag, @Nullable Integer leader, List<Member> replicas, int observerCount, boolean observer) {
-        /** Stays because it was released. */
-        public Members(String tag, @Nullable Integer leader, List<Member> replicas) {
-            this(tag, leader, replicas, 0, false);
-        }
-    }
+            String tag, @Nullable Integer leader, List<Member> replicas, int observerCount, boolean observer) {}
 
     public record Member(int id, String host, int http) {}
 
@@ -262,7 +171,6 @@ public final class CellApi {
 
     public static ApiCall<Accepted> addReplica(int id, String host, int bus, int http, boolean observer) {
         JsonObject body = JsonObject.of("id", id, "host", host, "bus", bus, "http", http);
-        // A cell before version 10 refuses the field.
         return ApiCall.of(
                 Operation.post(Paths.CELL_REPLICAS).json(observer ? body.put("observer", true) : body), Accepted.class);
     }

@@ -47,7 +47,7 @@ public final class EventApi {
         return reply.value().events().isEmpty() ? Math.max(last, reply.revision()) : last;
     }
 
-    /** Adds to {@link #readEvents} the contents of files, and interim replies on a channel. Cells of version 7 refuse both. */
+    /** Adds to {@link #readEvents} the contents of files, and interim replies on a channel. */
     public static ApiCall<Events> with(ApiCall<Events> poll, boolean content, boolean push) {
         return poll.query("content", content).query("push", push);
     }

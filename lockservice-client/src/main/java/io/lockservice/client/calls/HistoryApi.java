@@ -3,11 +3,9 @@ package io.lockservice.client.calls;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Name;
 import io.lockservice.api.NodeKind;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.history.FileVersion;
 import io.lockservice.api.history.HistoryRule;
 import io.lockservice.api.history.Moment;
-import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.protocol.NodeJson;
 import io.lockservice.client.protocol.Paths;
@@ -23,9 +21,6 @@ public final class HistoryApi {
     public static final int MOST_IN_A_PAGE = 1_000;
 
     private static final String VERSION_REVISION = "Lockservice-Version-Revision";
-
-    /** What all earlier releases say to a route or parameter that they lack. Their codes have other causes too. */
-    private static final List<String> NOT_KNOWN = List.of("there is no such resource", "unknown query parameter");
 
     private HistoryApi() {}
 
@@ -141,16 +136,6 @@ public final class HistoryApi {
         return ApiCall.of(
                 Operation.post(Paths.rollback(name)).json(after.isEmpty() ? body : body.put("after", after)),
                 Rollback.class);
-    }
-
-    /** The failure of one of these calls, in plain words if the replica is of a release without history. */
-    public static LockServiceException explained(LockServiceException failure) {
-        return NOT_KNOWN.stream().anyMatch(Refusal.of(failure).detail()::startsWith)
-                ? new LockServiceException(
-                        ProblemCode.REPLICA_TOO_OLD.label(),
-                        "this replica is too old to keep a history of files; upgrade the cell, and finish the upgrade",
-                        failure)
-                : failure;
     }
 
     /** The kind with this label. One of a newer cell counts as a file. */

@@ -24,7 +24,7 @@ public final class LockApi {
     /** A grant or a place in the queue, with the session that the cell has opened for it. A place has no {@code token}. */
     public record Leased(String session, @Nullable Long token, String sequencer, JsonNode json) {}
 
-    /** The counts include what {@code entries} leaves out. An older cell does not send them. */
+    /** The counts include what {@code entries} leaves out. */
     public record Lock(
             String name,
             String mode,
@@ -139,7 +139,7 @@ public final class LockApi {
         return ApiCall.of(Operation.delete(Paths.lock(name)), Forced.class).query("force", true);
     }
 
-    /** Takes the lock from the holders with these tokens, or from all if there are no tokens. A cell before version 10 refuses tokens. */
+    /** Takes the lock from the holders with these tokens, or from all if there are no tokens. */
     public static ApiCall<Forced> releaseByForce(String name, long... tokens) {
         ApiCall<Forced> call = releaseByForce(name);
         for (long token : tokens) {

@@ -92,7 +92,7 @@ public final class NodeApi {
                 .header("Prefer", "return=minimal");
     }
 
-    /** A reply by HTTP, or of an earlier version, has the whole stat. */
+    /** A response over plain HTTP contains the whole stat. */
     private static String writtenTag(Response response) {
         String tag = response.header("ETag");
         if (tag != null && response.body().length() == 0) {

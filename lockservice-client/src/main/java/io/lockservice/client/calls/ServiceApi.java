@@ -7,7 +7,6 @@ import io.lockservice.api.PercentText;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Pending;
-import io.lockservice.client.Problems;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
@@ -18,11 +17,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The routes of the registry. An empty {@code status} asks for the instances that are up, which an older cell understands too. */
+/** The routes of the registry. An empty {@code status} asks for the instances that are up. */
 public final class ServiceApi {
     private ServiceApi() {}
 
-    /** An older cell sends no {@code status}: all its instances are up. */
     public record Instance(
             String id,
             String address,
@@ -96,9 +94,8 @@ public final class ServiceApi {
 
     public record Several(Map<String, List<Instance>> services, long revision) {}
 
-    /** An older cell sends only {@code instanceCount}, which is the same as {@code up}. */
-    public record Count(String name, int instanceCount, int down, int draining, JsonNode json) {
-        /** Whether only old drains remain of the service. An older cell does not report this. */
+    public record Count(String name, int up, int down, int draining, JsonNode json) {
+        /** Whether only old drains remain of the service. */
         public boolean retired() {
             return json.path("retired").asBoolean();
         }
@@ -115,9 +112,9 @@ public final class ServiceApi {
             List<Change> changes) {}
 
     /**
-     * What {@link Service#json} says about the past, with {@code status=any}. An older cell sends none of it, so {@code exists} is null.
+     * What {@link Service#json} says about the past, with {@code status=any}.
      */
-    public record Past(@Nullable Boolean exists, List<Departure> departures, String departuresSince) {}
+    public record Past(boolean exists, List<Departure> departures, String departuresSince) {}
 
     public record Departure(String id, String address, String time, String cause, String reason) {}
 
@@ -153,12 +150,7 @@ public final class ServiceApi {
 
     /** All services, also those without an instance that is up. */
     public static Future<List<Count>> allServices(Function<ApiCall<ServicePage>, Pending<ServicePage>> send) {
-        return Pages.all(send, listServices("any"), ServicePage::services)
-                .future()
-                .recover(failure -> Problems.isBadField(failure, "status")
-                        ? Pages.all(send, listServices(""), ServicePage::services)
-                                .future()
-                        : Future.failedFuture(failure));
+        return Pages.all(send, listServices("any"), ServicePage::services).future();
     }
 
     /** The instances that are up, of several services. The cell splits the names at commas, and strips their spaces. */
@@ -176,7 +168,7 @@ public final class ServiceApi {
     /**
      * Waits up to {@code waitMs} for a change after the revision {@code since}, unless that is null.
      *
-     * @param changes whether the reply may have only what has changed. An older cell refuses that
+     * @param changes whether the reply may have only what has changed
      */
     public static ApiCall<Service> followService(
             String service, @Nullable Long since, long waitMs, boolean changes, String status) {

@@ -70,7 +70,7 @@ public final class SessionApi {
 
     public record OpenHandle(String handle, String name, long instance, List<String> modes, List<String> events) {}
 
-    /** An older cell does not report {@code waitedMs}. */
+    /** {@code waitedMs} is null if the replica does not know how long the request has waited. */
     public record KeptAlive(
             @Nullable Long leaseMs,
             @Nullable Long remainingMs,
@@ -80,7 +80,6 @@ public final class SessionApi {
     /** {@code json} has the fields of a {@code SessionListener.Event}. */
     public record Event(long seq, JsonNode json) {}
 
-    /** The host is a header, because cells of earlier versions refuse fields that they do not know. */
     public static ApiCall<Opened> openSession(
             String client, long leaseMs, Map<String, String> metadata, boolean cache, String host) {
         JsonObject body = JsonObject.of("client", client, "leaseMs", leaseMs);

@@ -3,8 +3,8 @@
  * {@code operationId} in {@code openapi.yaml}. A route whose reply can have several shapes has additional methods.
  * {@link io.lockservice.client.calls.Records} decodes the replies into records.
  *
- * <p>These methods only build a call; a client or session sends it. They omit fields that have their default value, because an older cell
- * rejects fields that it does not know.
+ * <p>These methods only build a call; a client or session sends it. They omit fields that have their default value, because a replica of
+ * the previous release rejects fields that it does not know.
  *
  * <p>Programs should not use this package, which may change in any release.
  */

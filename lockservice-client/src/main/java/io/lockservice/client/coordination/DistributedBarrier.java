@@ -96,16 +96,6 @@ public final class DistributedBarrier {
         return Waiting.in(client, name, "the wait at " + name, new OpenCondition());
     }
 
-    /**
-     * Starts to wait for the barrier to open, and returns without blocking.
-     *
-     * @deprecated the name wrongly suggests that this method blocks; use {@link #whenOpen()}
-     */
-    @Deprecated
-    public Waiting<Void> await() {
-        return whenOpen();
-    }
-
     /** Returns the name of the node. */
     public String name() {
         return name;

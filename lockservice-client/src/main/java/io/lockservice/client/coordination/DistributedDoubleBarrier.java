@@ -75,16 +75,6 @@ public final class DistributedDoubleBarrier {
         return Waiting.in(session, name, "entering " + name, new EnterCondition());
     }
 
-    /**
-     * Starts to enter the barrier, and returns without waiting for the other members.
-     *
-     * @deprecated the name wrongly suggests that this method blocks; use {@link #enterAsync()}
-     */
-    @Deprecated
-    public Waiting<Pass> enter() {
-        return enterAsync();
-    }
-
     /** Returns the name of the directory. */
     public String name() {
         return name;

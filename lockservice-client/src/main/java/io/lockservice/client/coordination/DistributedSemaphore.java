@@ -92,16 +92,6 @@ public final class DistributedSemaphore {
     }
 
     /**
-     * Starts to acquire a permit, and returns without waiting for it.
-     *
-     * @deprecated the name wrongly suggests that this method blocks; use {@link #acquireAsync(PermitOptions)}
-     */
-    @Deprecated
-    public Future<HeldLock> acquire(PermitOptions options) {
-        return acquireAsync(options);
-    }
-
-    /**
      * Acquires a permit if one is free. Requests that are already waiting take priority, so this call may need up to 2 s to find out
      * whether a permit is left over.
      *
@@ -110,16 +100,6 @@ public final class DistributedSemaphore {
      */
     public Future<HeldLock> tryAcquireAsync(PermitOptions options) {
         return acquireAsync(options.waitAtMost(Duration.ZERO));
-    }
-
-    /**
-     * Starts an attempt to acquire a free permit, and returns without waiting for the result.
-     *
-     * @deprecated the name wrongly suggests that this method blocks; use {@link #tryAcquireAsync(PermitOptions)}
-     */
-    @Deprecated
-    public Future<HeldLock> tryAcquire(PermitOptions options) {
-        return tryAcquireAsync(options);
     }
 
     /** Same as {@link #acquireAsync}, but the request can be cancelled. */

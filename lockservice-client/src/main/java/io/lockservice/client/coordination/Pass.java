@@ -51,16 +51,6 @@ public final class Pass {
         return leaveWait;
     }
 
-    /**
-     * Leaves the round, and returns without waiting for the other members.
-     *
-     * @deprecated the name wrongly suggests a blocking call; use {@link #leaveAsync()}
-     */
-    @Deprecated
-    public Waiting<Void> leave() {
-        return leaveAsync();
-    }
-
     @Override
     public String toString() {
         return "round " + round + " of " + barrier.name();

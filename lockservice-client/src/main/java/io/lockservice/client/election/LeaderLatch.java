@@ -118,16 +118,6 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Returns a future for the leadership, without blocking.
-     *
-     * @deprecated the name wrongly suggests a blocking call; use {@link #awaitLeadership()} to block, or {@link #whenLeader()}
-     */
-    @Deprecated
-    public Future<Leadership> await() {
-        return whenLeader();
-    }
-
-    /**
      * Blocks until this program leads, like Curator's {@code await()}. Must not be called on an event loop.
      *
      * @return the leadership. It may end at any time, so check {@link Leadership#isLeader()} before each use

@@ -48,8 +48,6 @@ final class Members {
 
     private static final long PROBE_PAUSE_MS = 1_000;
     private static final long RETURN_PAUSE_MS = 5_000;
-    private static final int METHOD_NOT_ALLOWED = 405;
-
     private final Failover failover;
     private final Loop loop;
     private final Settings settings;
@@ -168,25 +166,20 @@ final class Members {
     /** Requests the list of the replicas, and fails unless this address serves it. */
     private Future<Response> list(Address address, String known, long waitMs) {
         ApiCall<?> call = CellApi.listReplicas(known, waitMs);
-        return send(address, call)
-                // A cell before version 8 cannot wait, so the pauses decide how often it is asked.
-                .compose(response -> response.status() == METHOD_NOT_ALLOWED
-                        ? send(address, CellApi.getCell())
-                        : Future.succeededFuture(response))
-                .transform(result -> {
-                    Verdict verdict = result.failed() ? Verdict.NOT_THE_CELL : verdict(result.result(), call);
-                    if (verdict == Verdict.NOT_THE_CELL || verdict == Verdict.UNCERTAIN) {
-                        failover.blame(address);
-                    }
-                    if (verdict != Verdict.DONE) {
-                        return Future.failedFuture(address + " does not serve");
-                    }
-                    observers.remove(address);
-                    if (read(result.result()).observer()) {
-                        observers.add(address);
-                    }
-                    return Future.succeededFuture(result.result());
-                });
+        return send(address, call).transform(result -> {
+            Verdict verdict = result.failed() ? Verdict.NOT_THE_CELL : verdict(result.result(), call);
+            if (verdict == Verdict.NOT_THE_CELL || verdict == Verdict.UNCERTAIN) {
+                failover.blame(address);
+            }
+            if (verdict != Verdict.DONE) {
+                return Future.failedFuture(address + " does not serve");
+            }
+            observers.remove(address);
+            if (read(result.result()).observer()) {
+                observers.add(address);
+            }
+            return Future.succeededFuture(result.result());
+        });
     }
 
     /** Sends nothing while the client is at its first address. */

@@ -88,7 +88,7 @@ final class OwnCell {
             }
             homes.add(address);
         }
-        // A replica without an id may be an own one that has gone back to an older version.
+        // A replica that sends no id may belong to the own cell.
         if (!others.isEmpty() && (serves || !isOther)) {
             if (serves) {
                 neighbours.addAll(others.values());

@@ -26,29 +26,6 @@ public record Settings(
         UnaryOperator<Address> addressTranslator,
         String cellId,
         Consumer<String> cellChanges) {
-    /** Stays because it was released. */
-    public Settings(
-            List<Address> addresses,
-            BearerToken token,
-            long operationTimeoutMs,
-            long attemptTimeoutMs,
-            long maxBackoffMs,
-            int driftPercent,
-            boolean followLeader,
-            UnaryOperator<Address> addressTranslator) {
-        this(
-                addresses,
-                token,
-                operationTimeoutMs,
-                attemptTimeoutMs,
-                maxBackoffMs,
-                driftPercent,
-                followLeader,
-                addressTranslator,
-                "",
-                warning -> {});
-    }
-
     /** Whether the token may be sent to this address. */
     boolean isTrusted(Address address) {
         return address.isTrusted(addresses);

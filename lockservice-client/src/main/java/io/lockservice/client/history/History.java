@@ -4,13 +4,10 @@ import io.lockservice.api.history.FileVersion;
 import io.lockservice.api.history.HistoryRule;
 import io.lockservice.api.history.Moment;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Pending;
-import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.HistoryApi;
 import io.lockservice.client.calls.Pages;
 import io.lockservice.client.protocol.Checked;
-import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
@@ -19,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads earlier versions of a cell's files, and rolls back to them. It needs no session. Thread-safe.
  *
- * <p>Futures complete as {@link LockServiceClient} describes. They fail with {@code version-gone} if a version is not kept, and with
- * {@code replica-too-old} if the cell runs a release that keeps no history.
+ * <p>Futures complete as {@link LockServiceClient} describes. They fail with {@code version-gone} if a version is not kept.
  */
 public final class History {
     private final LockServiceClient client;
@@ -52,7 +48,7 @@ public final class History {
 
     /** The content that a file had at {@code moment}. Fails with {@code no-such-node} if it did not exist then. */
     public Pending<byte[]> read(String name, Moment moment) {
-        return send(HistoryApi.readVersion(checkedName(name), moment)).map(Buffer::getBytes);
+        return client.call(HistoryApi.readVersion(checkedName(name), moment)).map(Buffer::getBytes);
     }
 
     /**
@@ -72,12 +68,12 @@ public final class History {
 
     /** Drops all earlier versions of a file for good. Its current content stays. Requires the {@code change} permission. */
     public Pending<Void> erase(String name) {
-        return send(HistoryApi.eraseHistory(checkedName(name)));
+        return client.call(HistoryApi.eraseHistory(checkedName(name)));
     }
 
     /** Lists the {@linkplain HistoryRule history rules} of all names that the caller may read. */
     public Pending<List<HistoryRule>> rules() {
-        return send(HistoryApi.listHistoryRules())
+        return client.call(HistoryApi.listHistoryRules())
                 .map(all -> all.rules().stream().map(HistoryApi.Rule::offered).toList());
     }
 
@@ -92,7 +88,7 @@ public final class History {
             throw new IllegalArgumentException("keep must be positive, or zero for no limit, not " + keep);
         }
         long keepMs = keep.isZero() ? 0 : Math.max(1, Checked.wait(keep).toMillis());
-        return send(HistoryApi.setHistoryRule(checkedName(name), versions, keepMs))
+        return client.call(HistoryApi.setHistoryRule(checkedName(name), versions, keepMs))
                 .map(HistoryApi.Rule::offered);
     }
 
@@ -101,32 +97,21 @@ public final class History {
      * {@code not-found} if {@code name} has no rule of its own.
      */
     public Pending<Void> removeRule(String name) {
-        return send(HistoryApi.removeHistoryRule(checkedName(name)));
+        return client.call(HistoryApi.removeHistoryRule(checkedName(name)));
     }
 
     private Pending<List<FileVersion>> listVersions(String name, boolean deleted, int limit) {
         return Pages.atMost(
                         limit,
-                        this::send,
+                        client::call,
                         HistoryApi.listVersions(checkedName(name), deleted, limit),
                         HistoryApi.Versions::versions)
                 .map(all -> all.stream().map(HistoryApi.Version::offered).toList());
     }
 
     private Pending<Rollback> requestRollbackPlan(String name, Moment to, @Nullable Long unchangedSince) {
-        return send(HistoryApi.planRollback(checkedName(name), to, unchangedSince))
-                .map(plan -> new Rollback(this, name, to, plan));
-    }
-
-    <T> Pending<T> send(ApiCall<T> call) {
-        Pending<T> sent = client.call(call);
-        return new Pending<>(
-                sent.future()
-                        .recover(failure -> Future.failedFuture(
-                                failure instanceof LockServiceException refusal
-                                        ? HistoryApi.explained(refusal)
-                                        : failure)),
-                sent::cancel);
+        return client.call(HistoryApi.planRollback(checkedName(name), to, unchangedSince))
+                .map(plan -> new Rollback(client, name, to, plan));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.lockservice.client.history;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.history.Moment;
 import io.lockservice.api.history.RollbackStep;
+import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Pending;
 import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.HistoryApi;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  * {@code generation-mismatch} if it would undo a change that was made after the plan. Thread-safe.
  */
 public final class Rollback {
-    private final History history;
+    private final LockServiceClient client;
     private final String name;
     private final Moment to;
     private final HistoryApi.Rollback plan;
@@ -33,8 +34,8 @@ public final class Rollback {
      */
     public record Change(String name, RollbackStep.Action action, NodeKind kind, long revision) {}
 
-    Rollback(History history, String name, Moment to, HistoryApi.Rollback plan) {
-        this.history = history;
+    Rollback(LockServiceClient client, String name, Moment to, HistoryApi.Rollback plan) {
+        this.client = client;
         this.name = name;
         this.to = to;
         this.plan = plan;
@@ -88,7 +89,7 @@ public final class Rollback {
     }
 
     private Pending<Long> sendTransactions(boolean inParts) {
-        return Pages.follow(history::send, buildRollbackCall(inParts, ""), done -> {
+        return Pages.follow(client::call, buildRollbackCall(inParts, ""), done -> {
                     committed.addAndGet(done.count());
                     return done.next().isEmpty() ? null : buildRollbackCall(inParts, done.next());
                 })

@@ -32,8 +32,6 @@ public final class Closing {
 
     private static final long KEEPER_IDLE_MS = 20;
 
-    private static final long USUAL_TIMEOUT_MS = 10_000;
-
     /** The time for the releases after the work. */
     private static final long RELEASE_MS = 2_000;
 
@@ -43,16 +41,6 @@ public final class Closing {
     private final Executor keeper;
     private volatile long workEndNanos;
     private volatile @Nullable Thread closerOfClient;
-
-    /** Released form, for a loop of the program's own Vert.x. */
-    public Closing(WatchedLoop loop) {
-        this(loop, false);
-    }
-
-    /** Released form, with the default timeout. */
-    public Closing(WatchedLoop loop, boolean isDaemon) {
-        this(loop, USUAL_TIMEOUT_MS, () -> USUAL_TIMEOUT_MS, isDaemon);
-    }
 
     /**
      * Closes on {@code loop}.
@@ -192,11 +180,6 @@ public final class Closing {
                     "close() returns, but the cell has not confirmed the release of " + what
                             + "; it is released when the lease expires, at the latest");
         }
-    }
-
-    /** Released form, for a caller that may wait. */
-    public boolean await(CompletableFuture<Void> closed) {
-        return await(closed, true);
     }
 
     /**

@@ -128,34 +128,4 @@ public final class Retries {
             }
         });
     }
-
-    /** Stays because it was released. See {@link #isRetryable}. */
-    public boolean goesOn(Throwable failure) {
-        return isRetryable(failure);
-    }
-
-    /** Stays because it was released. See {@link ConnectionState}. */
-    public void identityAccepted() {
-        connection.identityAccepted();
-    }
-
-    /** Stays because it was released. See {@link ConnectionState}. */
-    public void identityRefused(LockServiceException refusal) {
-        connection.identityRefused(refusal);
-    }
-
-    /** Stays because it was released. See {@link ConnectionState}. */
-    public boolean wasAccepted() {
-        return connection.wasAccepted();
-    }
-
-    /** Stays because it was released. See {@link ConnectionState}. */
-    public boolean expectsToken() {
-        return connection.expectsToken();
-    }
-
-    /** Stays because it was released. See {@link ConnectionState}. */
-    public String becauseOfIdentity() {
-        return connection.becauseOfIdentity();
-    }
 }

@@ -64,32 +64,12 @@ public final class DistributedLock {
     }
 
     /**
-     * Starts to acquire the lock, and returns without waiting for it.
-     *
-     * @deprecated the name wrongly suggests a blocking call; use {@link #acquireAsync(String, LockOptions)}
-     */
-    @Deprecated
-    public Future<HeldLock> acquire(String name, LockOptions options) {
-        return acquireAsync(name, options);
-    }
-
-    /**
      * Acquires the lock if it is free.
      *
      * @return the lock. Fails with {@link io.lockservice.client.LockHeldException}, which shows who holds it, if it is not free
      */
     public Future<HeldLock> tryAcquireAsync(String name, LockOptions options) {
         return acquireAsync(name, options.waitAtMost(Duration.ZERO));
-    }
-
-    /**
-     * Starts an attempt to acquire a free lock, and returns without waiting for the result.
-     *
-     * @deprecated the name wrongly suggests a blocking call; use {@link #tryAcquireAsync(String, LockOptions)}
-     */
-    @Deprecated
-    public Future<HeldLock> tryAcquire(String name, LockOptions options) {
-        return tryAcquireAsync(name, options);
     }
 
     /**
@@ -146,16 +126,6 @@ public final class DistributedLock {
     }
 
     /**
-     * Starts to acquire all these locks, and returns without waiting for them.
-     *
-     * @deprecated the name wrongly suggests a blocking call; use {@link #acquireAllAsync(Collection, LockOptions)}
-     */
-    @Deprecated
-    public Pending<HeldLocks> acquireAll(Collection<String> names, LockOptions options) {
-        return acquireAllAsync(names, options);
-    }
-
-    /**
      * Acquires up to 128 exclusive locks atomically, in one revision. If any of them is not free, none is acquired. The call is a single
      * transaction built from {@link LockSteps}.
      *
@@ -173,16 +143,6 @@ public final class DistributedLock {
             steps.forEach((name, step) -> held.put(name, result.get(step)));
             return new HeldLocks(this, held);
         });
-    }
-
-    /**
-     * Starts an attempt to acquire all these locks, and returns without waiting for the result.
-     *
-     * @deprecated the name wrongly suggests a blocking call; use {@link #tryAcquireAllAsync(Collection)}
-     */
-    @Deprecated
-    public Pending<HeldLocks> tryAcquireAll(Collection<String> names) {
-        return tryAcquireAllAsync(names);
     }
 
     /**

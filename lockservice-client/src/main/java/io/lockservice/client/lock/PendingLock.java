@@ -6,7 +6,6 @@ import io.lockservice.client.Pending;
 import io.lockservice.client.SessionExpiredException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,21 +30,12 @@ public abstract class PendingLock {
      */
     protected final Promise<WaitResult> outcome = Promise.promise();
 
-    /**
-     * For subclasses that were compiled against earlier versions. Completes {@link #outcome}.
-     *
-     * @hidden
-     */
-    protected final Promise<HeldLock> promise = Promise.promise();
-
     private final long startNanos;
     private Future<WaitResult> result = outcome.future();
 
     protected PendingLock(Loop loop) {
         this.loop = loop;
         this.startNanos = loop.nanoTime();
-        promise.future()
-                .onComplete(lock -> outcome.tryComplete(new WaitResult.Granted(List.of(lock))), outcome::tryFail);
     }
 
     /**

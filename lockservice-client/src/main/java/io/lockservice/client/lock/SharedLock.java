@@ -83,32 +83,12 @@ public final class SharedLock {
         }
 
         /**
-         * Starts to acquire the lock, and returns without waiting for it.
-         *
-         * @deprecated the name wrongly suggests a blocking call; use {@link #acquireAsync()}
-         */
-        @Deprecated
-        public Future<HeldLock> acquire() {
-            return acquireAsync();
-        }
-
-        /**
          * Acquires the lock, and waits for it as long as {@code options} allow.
          *
          * @return the lock once it is held. Fails as {@link LockRequest#held()} does
          */
         public Future<HeldLock> acquireAsync(LockOptions options) {
             return locks.acquireAsync(name, withModeAndActor(options));
-        }
-
-        /**
-         * Starts to acquire the lock, and returns without waiting for it.
-         *
-         * @deprecated the name wrongly suggests a blocking call; use {@link #acquireAsync(LockOptions)}
-         */
-        @Deprecated
-        public Future<HeldLock> acquire(LockOptions options) {
-            return acquireAsync(options);
         }
 
         /**
@@ -121,29 +101,9 @@ public final class SharedLock {
             return tryAcquireAsync(LockOptions.exclusive());
         }
 
-        /**
-         * Starts an attempt to acquire a free lock, and returns without waiting for the result.
-         *
-         * @deprecated the name wrongly suggests a blocking call; use {@link #tryAcquireAsync()}
-         */
-        @Deprecated
-        public Future<HeldLock> tryAcquire() {
-            return tryAcquireAsync();
-        }
-
         /** Same as {@link #tryAcquireAsync()}, with options. */
         public Future<HeldLock> tryAcquireAsync(LockOptions options) {
             return locks.tryAcquireAsync(name, withModeAndActor(options));
-        }
-
-        /**
-         * Starts an attempt to acquire a free lock, and returns without waiting for the result.
-         *
-         * @deprecated the name wrongly suggests a blocking call; use {@link #tryAcquireAsync(LockOptions)}
-         */
-        @Deprecated
-        public Future<HeldLock> tryAcquire(LockOptions options) {
-            return tryAcquireAsync(options);
         }
 
         /**

@@ -178,16 +178,6 @@ public final class Handle {
         });
     }
 
-    /**
-     * Starts to acquire the lock, and returns without waiting for it.
-     *
-     * @deprecated the name wrongly suggests a blocking call; use {@link #acquireAsync(LockOptions)}
-     */
-    @Deprecated
-    public Pending<HeldLock> acquire(LockOptions lock) {
-        return acquireAsync(lock);
-    }
-
     private Pending<HeldLock> requestLock(LockOptions lock) {
         Operation put = withHandleAndSequencer(LockApi.acquireLock(name())).operation();
         LockRequest request = DistributedLock.of(session).request(name(), lock, put);
@@ -197,16 +187,6 @@ public final class Handle {
     /** Acquires the lock if it is free. Fails with {@link io.lockservice.client.LockHeldException} if it is not. */
     public Pending<HeldLock> tryAcquireAsync(LockOptions lock) {
         return acquireAsync(lock.waitAtMost(Duration.ZERO));
-    }
-
-    /**
-     * Starts an attempt to acquire a free lock, and returns without waiting for the result.
-     *
-     * @deprecated the name wrongly suggests a blocking call; use {@link #tryAcquireAsync(LockOptions)}
-     */
-    @Deprecated
-    public Pending<HeldLock> tryAcquire(LockOptions lock) {
-        return tryAcquireAsync(lock);
     }
 
     /** Releases the lock that was acquired through this handle. Fails with {@code not-held} if there is none. */

@@ -5,7 +5,6 @@ import io.lockservice.api.PercentText;
 /** The paths of the cell's HTTP API. The methods percent-encode names and ids. */
 public final class Paths {
     public static final String ACL_CHECK = "/v1/acl-check";
-    public static final String ACL_CLOSE = ACL_CHECK + "/close";
     public static final String ACL_RULES = "/v1/acl-rules";
     public static final String ACLS = "/v1/acls";
     public static final String CELL = "/v1/cell";

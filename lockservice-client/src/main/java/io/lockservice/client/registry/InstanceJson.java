@@ -1,10 +1,8 @@
 package io.lockservice.client.registry;
 
 import io.lockservice.api.Name;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.client.Operation;
-import io.lockservice.client.Problems;
 import io.lockservice.client.calls.ServiceApi;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -41,7 +39,7 @@ public final class InstanceJson {
         }
     }
 
-    /** An instance that is up has no status, so that a cell without statuses accepts it. */
+    /** The request omits the status of an instance that is up, which is the default. */
     static Operation register(String service, String id, Instance instance, Health health, @Nullable JsonObject check) {
         JsonObject body = new JsonObject()
                 .put("address", instance.address())
@@ -58,12 +56,6 @@ public final class InstanceJson {
         return ServiceApi.registerInstance(service, id, body).operation();
     }
 
-    /** Whether the cell refused a status because it is too old, or its upgrade is not finished. */
-    static boolean lacksStatuses(Throwable failure) {
-        return Problems.isBadField(failure, "status", "reason")
-                || Problems.isCode(failure, ProblemCode.REPLICA_TOO_OLD);
-    }
-
     /** Skips entries without a valid address and port, which a newer cell might send. */
     public static List<ServiceInstance> read(String service, List<ServiceApi.Instance> list) {
         return list.stream().flatMap(each -> instance(service, each).stream()).toList();
@@ -74,7 +66,7 @@ public final class InstanceJson {
         if (entry.address().isBlank() || entry.port() < 1 || entry.port() > 65_535) {
             return Optional.empty();
         }
-        int weight = Math.min(65_535, Math.max(1, entry.weight()));
+        int weight = Math.clamp(entry.weight(), 1, 65_535);
         Instance instance = new Instance(entry.address(), entry.port(), entry.tags(), entry.metadata(), weight);
         return Optional.of(new ServiceInstance(service, entry.id(), instance, entry.session(), health(entry)));
     }
@@ -82,7 +74,7 @@ public final class InstanceJson {
     /** A status that only a newer cell knows counts as down. */
     private static Health health(ServiceApi.Instance entry) {
         return switch (entry.status()) {
-            case "", "up" -> Health.UP;
+            case "up" -> Health.UP;
             case "draining" -> Health.draining(entry.reason());
             default -> Health.down(entry.reason());
         };

@@ -64,10 +64,7 @@ public final class Registration {
     private enum State {
         /** Nothing was sent yet. Changes to {@link #SENDING} once any earlier registration of the same instance has been removed. */
         NEW,
-        /**
-         * The client is writing the entry, or deleting it in {@link Registration#deleteEntryInsteadOfStoringHealth}. Changes to
-         * {@link #IDLE} when the request succeeds or fails.
-         */
+        /** The client is writing the entry. Changes to {@link #IDLE} when the request succeeds or fails. */
         SENDING,
         /**
          * No request is in flight. Changes to {@link #SENDING} when the program updates the instance, when the entry or the session is
@@ -106,12 +103,6 @@ public final class Registration {
 
     private EntryContent wantedContent;
     private volatile @Nullable StoredEntry storedEntry;
-
-    /**
-     * The content that could not be stored because the cell runs an older release; null if there is none. Such a cell cannot mark an
-     * instance as down or draining, so the client deletes the entry instead and remembers the intended content here.
-     */
-    private @Nullable EntryContent contentUnsupportedByCell;
 
     /**
      * Whether the cell has refused the last update of the {@link Instance}, for example because of a quota. Reset when an update is stored.
@@ -187,7 +178,8 @@ public final class Registration {
                 return Future.failedFuture(cancelledException());
             }
             if (isOutOfServiceAsWanted()
-                    || (wantedContent.equals(current == null ? contentUnsupportedByCell : current.content())
+                    || (current != null
+                            && wantedContent.equals(current.content())
                             && state == State.IDLE
                             && attemptWithUnknownOutcome == null)) {
                 return Future.succeededFuture();
@@ -210,9 +202,6 @@ public final class Registration {
      * Reports whether the instance should get traffic. The client remembers this {@link Health}, and uses it whenever it has to register
      * the instance again. Reporting up does not override an operator who has drained the instance. The future completes like that of
      * {@link #registered()}.
-     *
-     * <p>A cell cannot store a health status if it runs an older release or has not finished upgrading. With such a cell, the client
-     * deregisters the instance for as long as the instance is down or draining.
      */
     public Future<Void> report(Health health) {
         return changeWantedContent(before -> new EntryContent(before.instance(), health));
@@ -344,10 +333,6 @@ public final class Registration {
                 && !entryInCell.session().equals(current.session().id())) {
             markTakenOver(entryInCell.session());
         } else if (current != null && entryInCell != null && differsFromStored(entryInCell, current.content())) {
-            sendIfIdle();
-        } else if (contentUnsupportedByCell != null) {
-            // The client deleted the entry earlier, because the cell's release could not store a health status. Try to
-            // register again, in case the cell has been upgraded since.
             sendIfIdle();
         }
     }
@@ -486,11 +471,6 @@ public final class Registration {
         attempt.session()
                 .execute(attempt.operation())
                 .onComplete((response, failure) -> loop.execute(() -> {
-                    if (failure != null && !attempt.content().health().isUp() && InstanceJson.lacksStatuses(failure)) {
-                        deleteEntryInsteadOfStoringHealth(attempt.content());
-                        return;
-                    }
-                    contentUnsupportedByCell = null;
                     if (failure instanceof OutcomeUnknownException unknown) {
                         attemptWithUnknownOutcome = attempt.withIdempotencyKey(unknown.idempotencyKey());
                     } else if (failure == null || Finality.of(failure).settles()) {
@@ -503,27 +483,6 @@ public final class Registration {
                         onStored(attempt);
                     }
                 }));
-    }
-
-    /**
-     * Deletes the entry of an instance that is down or draining. This is the fallback for an older cell that cannot store a health status.
-     */
-    private void deleteEntryInsteadOfStoringHealth(EntryContent content) {
-        // Stop retrying any earlier attempt whose outcome was unknown. That attempt must have failed too, because it
-        // carried the same unsupported health status.
-        attemptWithUnknownOutcome = null;
-        StoredEntry previous = storedEntry;
-        storedEntry = null;
-        Future<Void> deleted = previous == null
-                ? Future.succeededFuture()
-                : deleteEntryWithRetries(previous).done();
-        deleted.onSuccess(ignored -> {
-            consecutiveFailures = 0;
-            changeCount++;
-            lastRefusal = null;
-            contentUnsupportedByCell = content;
-            finishOrSendNewerContent(content);
-        });
     }
 
     private void onStored(RegisterAttempt attempt) {

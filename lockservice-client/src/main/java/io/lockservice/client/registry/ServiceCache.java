@@ -2,7 +2,6 @@ package io.lockservice.client.registry;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Pending;
-import io.lockservice.client.Problems;
 import io.lockservice.client.calls.Raw;
 import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.protocol.SameCell;
@@ -72,24 +71,19 @@ final class ServiceCache {
     }
 
     private Future<ServiceChange> read(long waitMs) {
-        // Each request tries the newer parameters first, because the replicas may be upgraded at any time.
-        // A replica that does not know them has only instances that are up.
-        return ask(waitMs, true, hasAnyStatus ? "any" : "")
-                .recover(failure -> Problems.isBadField(failure, "changes", "status")
-                        ? ask(waitMs, false, "")
-                        : Future.failedFuture(failure))
-                .compose(this::take);
+        return ask(waitMs).compose(this::take);
     }
 
-    private Future<Raw<ServiceApi.Service>> ask(long waitMs, boolean changes, String status) {
+    private Future<Raw<ServiceApi.Service>> ask(long waitMs) {
         if (closed) {
             return Future.failedFuture(new CancellationException("the cache of " + name + " is closed"));
         }
         Promise<Raw<ServiceApi.Service>> answered = Promise.promise();
+        String status = hasAnyStatus ? "any" : "";
         Long since = canWait() ? revision : null;
         Pending<Raw<ServiceApi.Service>> asked = client.poll(
-                ServiceApi.followService(name, since, waitMs, changes, status).raw(),
-                ServiceApi.followService(name, since, 0, changes, status).operation());
+                ServiceApi.followService(name, since, waitMs, true, status).raw(),
+                ServiceApi.followService(name, since, 0, true, status).operation());
         asking = asked;
         asked.future()
                 .onComplete(result -> client.loop().execute(() -> {

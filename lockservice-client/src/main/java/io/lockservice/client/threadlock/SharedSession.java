@@ -2,7 +2,6 @@ package io.lockservice.client.threadlock;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
-import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.vertx.core.Future;
@@ -41,12 +40,6 @@ public final class SharedSession {
             idle.cancel();
             idle = null;
         }
-    }
-
-    /** Released form of {@link #retain}, which also opens the session. */
-    public Future<Session> use() {
-        retain();
-        return keeper.current();
     }
 
     /** Whether the session is being opened right now. */

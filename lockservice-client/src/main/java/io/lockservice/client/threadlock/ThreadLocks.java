@@ -75,9 +75,6 @@ public final class ThreadLocks implements AutoCloseable {
         return lock;
     }
 
-    /** Does nothing, because the garbage collector removes unused locks. */
-    public void forgetUnused(long ageMs) {}
-
     /**
      * Closes this object, so that no more locks can be acquired.
      *

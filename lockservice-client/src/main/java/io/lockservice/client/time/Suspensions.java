@@ -55,11 +55,6 @@ public final class Suspensions implements LongSupplier {
         }
     }
 
-    /** Starts comparing these clocks, and trusts the wall clock. */
-    public Suspensions(LongSupplier monotonicNanos, LongSupplier wallMs) {
-        this(monotonicNanos, wallMs, OptionalLong::empty);
-    }
-
     /**
      * Starts comparing these clocks. {@code uptimeMs} reads a clock that nobody sets and that keeps running while the machine
      * is suspended.

@@ -31,11 +31,6 @@ public final class WatchedLoop implements Loop {
     private @Nullable String traceparent;
     private volatile @Nullable Thread thread;
 
-    /** Runs {@code before} ahead of each task on {@code loop}. The tasks belong to no trace. */
-    public WatchedLoop(Loop loop, Runnable before) {
-        this(loop, before, () -> null);
-    }
-
     /**
      * Runs {@code before} ahead of each task on {@code loop}. {@code caller} returns the {@code traceparent} of the thread that
      * calls it, or null.

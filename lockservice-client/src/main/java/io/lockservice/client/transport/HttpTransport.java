@@ -35,11 +35,6 @@ public final class HttpTransport implements Transport, IpTransport {
     /** The connections without a call. The keys are weak, because the pools close connections by themselves. */
     private final Map<HttpConnection, Address> idle = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** Creates a transport that trusts Java's default certificate authorities, and has no certificate of its own. */
-    public HttpTransport(Vertx vertx, int connectTimeoutMs, Map<Lane, Integer> connectionsPerReplica) {
-        this(vertx, Tls.DEFAULT, connectTimeoutMs, connectionsPerReplica);
-    }
-
     /**
      * Creates a transport.
      *

@@ -12,9 +12,4 @@ import java.util.function.Consumer;
  *
  * @hidden
  */
-public record Push(Consumer<Response> replies, Future<?> end, Runnable progress) {
-    /** For a caller that does not follow the progress. */
-    public Push(Consumer<Response> replies, Future<?> end) {
-        this(replies, end, () -> {});
-    }
-}
+public record Push(Consumer<Response> replies, Future<?> end, Runnable progress) {}

@@ -55,7 +55,7 @@ public record Response(int status, MultiMap headers, Buffer body, boolean isWhol
         return headers.get(name);
     }
 
-    /** The id of the cell that has answered; empty if the replica sent none. Replicas before protocol version 9 never send one. */
+    /** The id of the cell that has answered; empty if the replica sent none. */
     public String cellId() {
         String id = headers.get(Call.CELL_ID);
         return id == null ? "" : id;

@@ -83,7 +83,6 @@ final class Feed {
     private boolean hadEvents;
 
     private boolean isCellNamed;
-    private boolean isOldCell;
     private boolean isStarted;
     private volatile boolean isClosed;
 
@@ -267,7 +266,7 @@ final class Feed {
             Long since = position == NOWHERE || gap != null ? null : position;
             ApiCall<EventApi.Events> plain =
                     EventApi.readEvents(name, options.isRecursive, since, waits ? POLL_MS : CHECK_MS);
-            ApiCall<Raw<EventApi.Events>> call = (isOldCell ? plain : EventApi.with(plain, options.hasContent, waits))
+            ApiCall<Raw<EventApi.Events>> call = EventApi.with(plain, options.hasContent, waits)
                     .with(operation -> waits ? operation.onlyOnce() : operation.waiting(0))
                     .raw();
             Pending<Response> sent = client.begin(call.operation(), reply -> arrived(call, reply, false));
@@ -344,9 +343,7 @@ final class Feed {
                 events.add(event);
             }
         }
-        Future<Void> filled =
-                isOldCell && options.hasContent ? OldContents.fill(this, events) : Future.succeededFuture();
-        return filled.compose(ignored -> deliver(events, reply)).compose(ignored -> resumed());
+        return deliver(events, reply).compose(ignored -> resumed());
     }
 
     private Future<Void> deliver(List<WatchEvent> events, Raw<EventApi.Events> reply) {
@@ -393,9 +390,6 @@ final class Feed {
         } else if (failure.getCause() instanceof ReplicaLeftException) {
             mayWait = false;
             next();
-        } else if (!isOldCell && Problems.isBadField(failure, "content", "push")) {
-            isOldCell = true;
-            next();
         } else if (gap == null
                 && failure instanceof LockServiceException refusal
                 && Problems.isCode(failure, ProblemCode.COMPACTED)) {
@@ -411,8 +405,6 @@ final class Feed {
         if (isClosed) {
             return;
         }
-        // An upgrade restarts the replicas, so a failure is the time to try the newer parameters again.
-        isOldCell = false;
         mayWait = false;
 
         failures++;

@@ -94,7 +94,8 @@ final class RoutesTest {
         description
                 .path("paths")
                 .forEachEntry((path, verbs) -> verbs.forEachEntry((verb, route) -> {
-                    if (route.has("operationId")) {
+                    // A deprecated route serves only the clients of the previous release.
+                    if (route.has("operationId") && !route.path("deprecated").asBoolean()) {
                         ROUTES.add(new Route(verb, path, verbs, route));
                     }
                 }));

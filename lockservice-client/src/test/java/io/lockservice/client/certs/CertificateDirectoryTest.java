@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.certs.CertificateDirectory.Change;
 import io.lockservice.client.certs.CertificateDirectory.Entry;
-import io.lockservice.client.credentials.KeyPairs;
+import io.lockservice.credentials.TlsKeys;
 import io.lockservice.process.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ class CertificateDirectoryTest {
         replica.verify(authority.getPublicKey());
         assertEquals(0, authority.getBasicConstraints());
         assertEquals(-1, replica.getBasicConstraints());
-        assertTrue(KeyPairs.match(
+        assertTrue(TlsKeys.match(
                 new PemFile(at(NOW).key("replica-1")).keyOf(new PemFile(at(NOW).certificate("replica-1"))),
                 replica.getPublicKey()));
     }

@@ -1,10 +1,8 @@
 package io.lockservice.client.registry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.ClientFixture;
-import io.lockservice.wire.Version;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,26 +63,9 @@ class DifferencesTest {
         Service web = Objects.requireNonNull(fixture.now(resolving).get("web"));
         fixture.time.advanceMs(100);
         fixture.network.latencyMs(1);
-        fixture.cell.rebuild(Version.CURRENT);
+        fixture.cell.rebuild();
         put("a", "b", "c");
         fixture.time.advanceMs(5_000);
         assertEquals(List.of("a", "b", "c"), ids(web));
-    }
-
-    @Test
-    void anOlderCellSendsWholeListsUntilItIsUpgraded() {
-        CellVersion.OLDER.install(fixture);
-        put("a");
-        Service web = fixture.now(registry.resolve("web"));
-        put("b");
-        assertEquals(List.of("a", "b"), ids(web));
-        fixture.time.advanceMs(100_000);
-        assertTrue(web.ageMs() <= 20_100);
-        CellVersion.upgrade(fixture);
-        fixture.time.advanceMs(60_000);
-        int before = wholeLists;
-        fixture.cell.deleteInstance("web", "a");
-        assertEquals(List.of("b"), ids(web));
-        assertEquals(before, wholeLists);
     }
 }

@@ -1,7 +1,6 @@
 package io.lockservice.client.registry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.ClientFixture;
@@ -12,8 +11,6 @@ import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** A program reports the status of its instance. Uses virtual time. */
 class HealthTest {
@@ -51,10 +48,8 @@ class HealthTest {
         return fixture.network.calls(HttpMethod.PUT, "/v1/services").size();
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void anInstanceIsFoundOnlyWhileItIsUp(CellVersion version) {
-        version.install(fixture);
+    @Test
+    void anInstanceIsFoundOnlyWhileItIsUp() {
         List<Integer> sizes = new ArrayList<>();
         fixture.now(registry.resolve("web"))
                 .addListener(change -> sizes.add(change.instances().size()));
@@ -63,7 +58,7 @@ class HealthTest {
         assertEquals(List.of(0), sizes);
         for (Health each : List.of(Health.UP, Health.draining("stopping"), LOADING, Health.UP)) {
             fixture.now(web.report(each));
-            assertEquals(each.isUp() || version == CellVersion.CURRENT ? List.of(each) : List.of(), stored());
+            assertEquals(List.of(each), stored());
             fixture.time.advanceMs(60_000);
         }
         assertEquals(List.of(0, 1, 0, 1), sizes);
@@ -133,19 +128,7 @@ class HealthTest {
     }
 
     @Test
-    void theStatusAppearsOnceTheUpgradeIsFinished() {
-        CellVersion.UNFINISHED_UPGRADE.install(fixture);
-        Registration web = registered(LOADING);
-        assertFalse(web.isRegistered());
-        CellVersion.upgrade(fixture);
-        fixture.time.advanceMs(15_000);
-        assertEquals(List.of(LOADING), stored());
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void theLatestReportWinsAfterAnOutage(CellVersion version) {
-        version.install(fixture);
+    void theLatestReportWinsAfterAnOutage() {
         Registration web = registered(Health.UP);
         fixture.network.all(ReplicaMode.DEAF);
         web.report(LOADING);

@@ -15,7 +15,6 @@ import io.lockservice.client.observe.ClientObserver;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.virtual.ReplicaMode;
 import io.lockservice.client.virtual.VirtualTime;
-import io.lockservice.wire.Version;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
@@ -156,7 +155,7 @@ class ServiceTest {
         Service web = fixture.now(registry.resolve("web"));
         fixture.network.all(ReplicaMode.REFUSING);
         fixture.time.advanceMs(60_000);
-        fixture.cell.rebuild(Version.CURRENT);
+        fixture.cell.rebuild();
         fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(60_000);
         assertEquals(6, web.instances().size(), "those who offer registered again, and that was seen");

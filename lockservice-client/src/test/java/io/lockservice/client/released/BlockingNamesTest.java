@@ -54,7 +54,6 @@ final class BlockingNamesTest {
 
     private static boolean misleads(Method method) {
         return BLOCKING.matcher(method.getName()).matches()
-                && !method.isAnnotationPresent(Deprecated.class)
                 && UNFINISHED.stream().anyMatch(type -> type.isAssignableFrom(method.getReturnType()));
     }
 }

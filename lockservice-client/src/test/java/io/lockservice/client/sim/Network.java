@@ -9,7 +9,6 @@ import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Transport;
 import io.lockservice.client.virtual.CellRequest;
-import io.lockservice.client.virtual.ScriptedNetwork;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
@@ -62,8 +61,6 @@ final class Network implements Transport {
     private final Queue<Runnable> atNextCall = new ArrayDeque<>();
     private final List<Consumer<Call>> observers = new ArrayList<>();
     private int calls;
-    private boolean hasOldEvents;
-
     /** The idempotency keys of transactions, and those of releases. A client that gives a transaction up uses its key for a release. */
     private final Set<String> transactionKeys = new HashSet<>();
 
@@ -86,18 +83,9 @@ final class Network implements Transport {
         observers.add(observer);
     }
 
-    /** From now on, polls for events meet a cell of version 7. */
-    void useOldEvents() {
-        hasOldEvents = true;
-    }
-
     @Override
     public Future<Response> send(Call call) {
         observers.forEach(each -> each.accept(call));
-        Response refusal = hasOldEvents ? ScriptedNetwork.asVersion7(call) : null;
-        if (refusal != null) {
-            return Future.future(reply -> world.after(delayMs(false), () -> reply.complete(refusal)));
-        }
         while (!atNextCall.isEmpty()) {
             world.after(random.between(0, 6), atNextCall.remove());
         }

@@ -39,20 +39,15 @@ final class WatchRounds implements Rounds {
 
     private final World world;
     private final Set<Runnable> expectations = new LinkedHashSet<>();
-    private final boolean hasOldCell;
     private int versions;
 
     WatchRounds(World world) {
         this.world = world;
-        hasOldCell = world.random.percent(50);
         change();
     }
 
     @Override
     public Future<?> round(Program program, String strand) {
-        if (hasOldCell && program.name.equals(World.PROGRAMS.get(0))) {
-            program.network.useOldEvents();
-        }
         // The listeners of some are slow.
         Executor executor =
                 program.random.percent(30) ? task -> program.machine.after(program.random.timeMs(3_000), task) : null;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** How callers that run on the loop get their results. */
 final class ResultsTest {
     private final Vertx vertx = Vertx.vertx();
-    private final Loop loop = new WatchedLoop(new VertxLoop(vertx, System::nanoTime, () -> 0), () -> {});
+    private final Loop loop = new WatchedLoop(new VertxLoop(vertx, System::nanoTime, () -> 0), () -> {}, () -> null);
     private final List<String> seen = new ArrayList<>();
 
     @AfterEach

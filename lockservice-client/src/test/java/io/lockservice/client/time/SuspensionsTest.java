@@ -15,7 +15,7 @@ class SuspensionsTest {
     private long nanos = -5_000 * MS;
     private long wallMs = 1_700_000_000_000L;
     private final Deque<Long> heldUpMs = new ArrayDeque<>();
-    private final Suspensions suspensions = new Suspensions(() -> nanos, this::readWall);
+    private final Suspensions suspensions = new Suspensions(() -> nanos, this::readWall, OptionalLong::empty);
 
     /** The thread may be paused between reading the wall clock and the other clocks. */
     private long readWall() {
@@ -70,7 +70,8 @@ class SuspensionsTest {
     @Test
     void aCoarseWallClockIsNoSuspension() {
         double[] wall = {wallMs};
-        Suspensions coarse = new Suspensions(() -> nanos, () -> (long) (Math.floor(wall[0] / 15.625) * 15.625));
+        Suspensions coarse =
+                new Suspensions(() -> nanos, () -> (long) (Math.floor(wall[0] / 15.625) * 15.625), OptionalLong::empty);
         for (int turn = 0; turn < 20_000; turn++) {
             nanos += 2 * MS;
             wall[0] += 2;

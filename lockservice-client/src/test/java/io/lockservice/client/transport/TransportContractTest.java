@@ -264,7 +264,7 @@ class TransportContractTest {
     void aCallThatNobodyWaitsForEndsAtTheReplica() throws IOException {
         Promise<Void> end = Promise.promise();
         Address address = new Address("127.0.0.1", raw.getLocalPort(), false);
-        Push push = new Push(interim -> {}, end.future());
+        Push push = new Push(interim -> {}, end.future(), () -> {});
         Future<Response> sent =
                 transport.send(new Call(address, Lane.WAIT, HttpMethod.GET, "/", Map.of(), null, PATIENT_MS, push));
         try (Socket connection = raw.accept()) {

@@ -28,7 +28,6 @@ import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.server.registry.Drain;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
-import io.lockservice.wire.Version;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpMethod;
@@ -90,19 +89,15 @@ public final class Cell {
     }
 
     public void start() {
-        start(Version.CURRENT);
-    }
-
-    private void start(int version) {
         Configuration alone = new Configuration(List.of(new Member(1, 0, true, "a", 2, 1)));
         ReplicaSettings settings =
                 new ReplicaSettings(NAME, 1, ++starts, dataIncarnation, alone, seeds.getAsLong(), values);
         VirtualTime.Machine machine = time.machine();
-        CellProcess process = new CellProcess(this, machine, journal, settings.running(version));
+        CellProcess process = new CellProcess(this, machine, journal, settings);
         running = new Running(machine, process, new CellHttp(process, machine));
     }
 
-    /** Starts the current version from the log. Time passes until it serves. */
+    /** Starts the replica again from the log. Time passes until it serves. */
     public void restart() {
         stop();
         start();
@@ -117,12 +112,12 @@ public final class Cell {
     }
 
     /** Replaces the cell by an empty one, whose revisions start again. Time passes until it serves. */
-    public void rebuild(int version) {
+    public void rebuild() {
         stop();
         journal.clear();
         dataIncarnation++;
         state = new StateMachine(NAME, 0);
-        start(version);
+        start();
         awaitLeader();
     }
 

@@ -171,18 +171,6 @@ public final class ScriptedNetwork implements Transport {
                 status, MultiMap.caseInsensitiveMultiMap().set("Lockservice-Replica", "1"), problem.toBuffer());
     }
 
-    /** How a cell of version 7 refuses the newer parameters of a poll for events; null for any other call. */
-    public static @Nullable Response asVersion7(Call call) {
-        if (!call.path().startsWith("/v1/events") || !call.path().matches(".*(content|push)=.*")) {
-            return null;
-        }
-        Response refusal = refusal(400, "bad-request");
-        return new Response(
-                400,
-                refusal.headers(),
-                new JsonObject(refusal.body()).put("field", "content").toBuffer());
-    }
-
     /** A reply of a proxy or another web server. */
     public static Response page(int status) {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap().set("Content-Type", "text/html");

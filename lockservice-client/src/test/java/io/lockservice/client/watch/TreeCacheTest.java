@@ -12,8 +12,6 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.node.Contents;
 import io.lockservice.client.virtual.Cell;
 import io.lockservice.client.virtual.ReplicaMode;
-import io.lockservice.client.virtual.ScriptedNetwork;
-import io.lockservice.wire.Version;
 import io.vertx.core.Future;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -25,8 +23,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** On virtual time. {@code MomentsTest} has the faults of the network, and writes during loads. */
 class TreeCacheTest {
@@ -70,12 +66,8 @@ class TreeCacheTest {
                 .toList();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void itFollowsARootThatComesAndGoes(boolean isOldCell) {
-        if (isOldCell) {
-            world.network.proxy(ScriptedNetwork::asVersion7);
-        }
+    @Test
+    void itFollowsARootThatComesAndGoes() {
         TreeCache cache = start(APP);
         assertThat(updates).containsExactly(new TreeUpdate(cell.revision(), List.of(), true, false));
 
@@ -112,7 +104,7 @@ class TreeCacheTest {
     void anotherCellReplacesFilesThatHaveTheSameNumbers() {
         cell.operate(transaction(Stream.of(APP + "/a", APP + "/b"), "old"));
         TreeCache cache = start(APP);
-        cell.rebuild(Version.CURRENT);
+        cell.rebuild();
         cell.write(APP + "/a", "new");
         world.time.advanceMs(2_000);
 

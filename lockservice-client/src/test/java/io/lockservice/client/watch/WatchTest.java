@@ -17,7 +17,6 @@ import io.lockservice.client.virtual.DirectExecutor;
 import io.lockservice.client.virtual.ReplicaMode;
 import io.lockservice.client.virtual.ScriptedNetwork;
 import io.lockservice.client.virtual.VirtualTime;
-import io.lockservice.wire.Version;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -116,12 +115,8 @@ class WatchTest {
         assertThat(cell.sessions()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void onlyTheLatestWriteOfAFileHasItsContentAndATransactionComesTogether(boolean isOldCell) {
-        if (isOldCell) {
-            world.network.proxy(ScriptedNetwork::asVersion7);
-        }
+    @Test
+    void onlyTheLatestWriteOfAFileHasItsContentAndATransactionComesTogether() {
         long since = cell.revision();
         write("1");
         cell.operate(TreeCacheTest.transaction(Stream.of(FILE, APP + "/other", FILE), "2"));
@@ -228,7 +223,7 @@ class WatchTest {
     void itTellsOfAnotherCellSoonAndFollowsIt() {
         List.of("1", "2", "3").forEach(this::write);
         start(WatchOptions.node());
-        cell.rebuild(Version.CURRENT);
+        cell.rebuild();
         // The client first looks for its own cell for a second.
         world.time.advanceMs(2_000);
         write("new");
@@ -245,7 +240,7 @@ class WatchTest {
         List.of("1", "2", "3").forEach(this::write);
         world.now(earlier.shutdown());
         WatchEvent last = seen.get(2);
-        cell.rebuild(Version.CURRENT);
+        cell.rebuild();
         IntStream.rangeClosed(0, writesInNewCell).forEach(i -> write("before"));
 
         start(WatchOptions.node().since(last.revision(), hasId ? last.cellId() : ""));
@@ -275,7 +270,7 @@ class WatchTest {
         start(WatchOptions.node());
         world.network.proxy(call -> call.path().contains("since=") ? ScriptedNetwork.refusal(410, "compacted") : null);
         world.network.all(ReplicaMode.REFUSING);
-        cell.rebuild(Version.CURRENT);
+        cell.rebuild();
         world.time.advanceMs(1_000);
         world.network.proxy(call -> null);
         world.network.all(ReplicaMode.UP);

@@ -1,6 +1,7 @@
 package io.lockservice.client.cli;
 
 import io.lockservice.api.ProblemCode;
+import io.lockservice.client.cli.acl.AclCommand;
 import io.lockservice.client.cli.acl.CheckCommand;
 import io.lockservice.client.cli.acl.CloseCommand;
 import io.lockservice.client.cli.acl.ListingCommand;
@@ -27,7 +28,6 @@ import io.lockservice.client.cli.lock.LocksCommand;
 import io.lockservice.client.cli.lock.ReleaseCommand;
 import io.lockservice.client.cli.lock.RenewCommand;
 import io.lockservice.client.cli.lock.SessionsCommand;
-import io.lockservice.client.cli.node.AclCommand;
 import io.lockservice.client.cli.node.CatCommand;
 import io.lockservice.client.cli.node.EditCommand;
 import io.lockservice.client.cli.node.LsCommand;

@@ -182,15 +182,11 @@ class AclCommandsTest {
 
         run("acl rule --remove /ls/local/services/a-*").done();
         assertTrue(run("acl check --json").done().json().path("rules").isEmpty());
-        for (String command : new String[] {"acl strict", "acl close"}) {
-            assertEquals(
-                    "strict ACLs are on already; nothing was changed\n",
-                    run(command).done().out());
-        }
+        assertEquals(
+                "strict ACLs are on already; nothing was changed\n",
+                run("acl strict").done().out());
         for (String command : new String[] {"acl strict", "acl check", "status"}) {
-            for (String field : new String[] {"strictAcls", "closed"}) {
-                assertTrue(run(command + " --json").done().json().path(field).asBoolean(), command + ": " + field);
-            }
+            assertTrue(run(command + " --json").done().json().path("strictAcls").asBoolean(), command);
         }
         assertFalse(run("status").done().out().contains("strict ACLs are off"));
     }

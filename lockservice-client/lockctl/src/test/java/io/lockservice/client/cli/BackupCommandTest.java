@@ -33,11 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code lockctl backup} against a replica that is slow, fails, or is of an earlier release. */
+/** {@code lockctl backup} against a replica that is slow or fails. */
 @Tag("long")
 class BackupCommandTest {
     private static final String REPORTED = "application/vnd.lockservice.reported-backup";
-    private static final String PLAIN = "application/octet-stream";
     private static final String WRITING = "{\"step\":\"writing\",\"percent\":40}\n";
     private static final String SENDING = "{\"step\":\"sending\",\"bytes\":6}\n";
 
@@ -79,11 +78,11 @@ class BackupCommandTest {
 
     @Test
     @Tag("slow")
-    void waitsBeyondTheTimeoutForASilentReplicaOfAnEarlierRelease() throws IOException {
+    void waitsBeyondTheTimeoutForReportsThatAProxyBuffers() throws IOException {
         CompletableFuture<Void> shown = new CompletableFuture<>();
         backups(exchange -> {
             shown.orTimeout(60, TimeUnit.SECONDS).join();
-            reply(exchange, PLAIN, "backup");
+            reply(exchange, REPORTED, SENDING + "backup");
         });
         assertEquals(
                 0,
@@ -155,7 +154,7 @@ class BackupCommandTest {
         List<String> modes = new CopyOnWriteArrayList<>();
         backups(exchange -> {
             modes.add(mode(files().get(0)));
-            reply(exchange, PLAIN, "backup");
+            reply(exchange, REPORTED, SENDING + "backup");
         });
         run("--quiet").done();
         modes.add(mode(file));

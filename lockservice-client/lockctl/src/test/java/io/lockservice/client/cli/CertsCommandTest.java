@@ -95,7 +95,7 @@ class CertsCommandTest {
 
         Files.move(certs.resolve("authority.key"), directory.resolve("safe"));
         // The released name of the option.
-        certs("--withdraw", "shop");
+        certs("--revoke", "shop");
         String list = Files.readString(certs.resolve("withdrawn.txt"));
         assertTrue(list.startsWith("# billing, revoked on ") && list.contains(billing) && list.contains(shop), list);
         assertTrue(Files.notExists(certs.resolve("shop.pem")) && Files.notExists(certs.resolve("shop.key")));

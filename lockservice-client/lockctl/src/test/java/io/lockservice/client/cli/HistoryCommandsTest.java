@@ -28,8 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code history}, {@code cat --revision}, {@code diff} and {@code rollback}. In command lines and outputs, ~ is the test's directory. */
 @LockServiceTest(replicas = 1)
@@ -341,20 +339,14 @@ class HistoryCommandsTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            history ~                | 404 | {"code":"not-found","detail":"there is no such resource; GET"}           | too old
-            history keep ~ --inherit | 404 | {"code":"not-found","detail":"there is no such resource; GET"}           | too old
-            rollback ~ --to 1        | 404 | {"code":"not-found","detail":"there is no such resource; GET"}           | too old
-            cat ~ --revision 1       | 400 | {"code":"bad-request","detail":"unknown query parameter 'revision'; no"} | too old
-            cat ~ --revision 1       | 200 | {"current":true}                                                         | may be the current
-            """)
-    void aReplicaWithoutHistoryIsExplained(String line, int status, String reply, String words) throws IOException {
+    /** A proxy may drop the query that selects the version. */
+    @Test
+    void theCurrentContentNeverPassesForAnEarlierVersion() throws IOException {
         HttpServer replica = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         replica.createContext("/", exchange -> {
             exchange.getResponseHeaders().add("Lockservice-Replica", "1");
-            exchange.sendResponseHeaders(status, 0);
-            exchange.getResponseBody().write(reply.getBytes(UTF_8));
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write("current".getBytes(UTF_8));
             exchange.close();
         });
         replica.start();
@@ -362,9 +354,9 @@ class HistoryCommandsTest {
             Ran.with(
                             Map.of(),
                             "",
-                            words(line + " --cell http://127.0.0.1:"
+                            words("cat ~ --revision 1 --cell http://127.0.0.1:"
                                     + replica.getAddress().getPort()))
-                    .failed(1, words);
+                    .failed(1, "may be the current");
         } finally {
             replica.stop(0);
         }

@@ -25,21 +25,6 @@ public record ChannelSettings(
     /** Enough for an operating system that repeats a lost request for a connection after 1 and 3 seconds. */
     private static final int MAX_OPENINGS = 5;
 
-    /** Creates settings in which only {@code openTimeoutMs} limits an opening. */
-    public ChannelSettings(long openTimeoutMs, long attemptTimeoutMs, int maxWaitingCalls, BearerToken token, Tls tls) {
-        this(openTimeoutMs, attemptTimeoutMs, maxWaitingCalls, token, tls, 0);
-    }
-
-    /**
-     * Creates settings with Java's default certificate authorities.
-     *
-     * @param authorization the {@code Authorization} header of every channel, or null for none
-     */
-    public ChannelSettings(
-            long openTimeoutMs, long attemptTimeoutMs, int maxWaitingCalls, @Nullable String authorization) {
-        this(openTimeoutMs, attemptTimeoutMs, maxWaitingCalls, BearerToken.ofHeader(authorization), Tls.DEFAULT);
-    }
-
     /** The {@code Authorization} header of a channel that is opened now; null if there is none. */
     public @Nullable String authorization() {
         return token.last();

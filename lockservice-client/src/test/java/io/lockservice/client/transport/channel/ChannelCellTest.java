@@ -43,7 +43,7 @@ class ChannelCellTest extends CellTest {
 
     @BeforeEach
     void connect() {
-        ChannelSettings settings = new ChannelSettings(5_000, 3_000, 1_024, BearerToken.NONE, Tls.DEFAULT);
+        ChannelSettings settings = new ChannelSettings(5_000, 3_000, 1_024, BearerToken.NONE, Tls.DEFAULT, 0);
         transport = new ChannelTransport(
                 vertx, new VertxLoop(vertx, System::nanoTime, System::currentTimeMillis), settings, new NoHttp());
     }

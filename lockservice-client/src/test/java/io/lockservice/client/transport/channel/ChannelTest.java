@@ -41,7 +41,7 @@ class ChannelTest {
     private final List<Call> byHttp = new ArrayList<>();
     private final ChannelTransport transport = new ChannelTransport(
             FakeWire.loop(time.machine()),
-            new ChannelSettings(1_000, 3_000, 1_024, BearerToken.NONE, Tls.DEFAULT),
+            new ChannelSettings(1_000, 3_000, 1_024, BearerToken.NONE, Tls.DEFAULT, 0),
             replica,
             new Http());
 
@@ -486,7 +486,7 @@ class ChannelTest {
     void interimRepliesLeaveACallOpenUntilNobodyWantsIt() {
         List<Response> pushed = new ArrayList<>();
         Promise<Void> end = Promise.promise();
-        Push push = new Push(pushed::add, end.future());
+        Push push = new Push(pushed::add, end.future(), () -> {});
         Future<Response> poll =
                 transport.send(new Call(A, Lane.WAIT, HttpMethod.GET, "/v1/events", Map.of(), null, 13_000, push));
         replica.hello(32, 1_024);

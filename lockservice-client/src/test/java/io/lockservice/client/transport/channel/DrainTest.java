@@ -9,6 +9,8 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.calls.EventApi;
 import io.lockservice.client.coordination.Changes;
+import io.lockservice.client.credentials.BearerToken;
+import io.lockservice.client.credentials.Tls;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.LockOptions;
@@ -37,7 +39,7 @@ final class DrainTest {
 
     private LockServiceClient connect(boolean isBehindProxy) {
         VirtualTime.Machine machine = fixture.time.machine();
-        ChannelSettings settings = new ChannelSettings(1_000, 3_000, 1_024, null);
+        ChannelSettings settings = new ChannelSettings(1_000, 3_000, 1_024, BearerToken.NONE, Tls.DEFAULT, 0);
         ClientOptions options =
                 isBehindProxy ? ClientOptions.of(ClientFixture.A) : ClientOptions.of(ClientFixture.A, ClientFixture.B);
         LockServiceClient client = ClientFixture.client(

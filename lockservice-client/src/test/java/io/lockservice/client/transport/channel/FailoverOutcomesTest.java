@@ -7,6 +7,8 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
+import io.lockservice.client.credentials.BearerToken;
+import io.lockservice.client.credentials.Tls;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.virtual.ReplicaMode;
@@ -37,7 +39,7 @@ final class FailoverOutcomesTest {
     /** A client that is connected to its first address. Requests and connections count from now. */
     private LockServiceClient connectedClient(int addresses, int sessionCount) {
         VirtualTime.Machine machine = fixture.time.machine();
-        ChannelSettings settings = new ChannelSettings(1_000, 3_000, 1_024, null);
+        ChannelSettings settings = new ChannelSettings(1_000, 3_000, 1_024, BearerToken.NONE, Tls.DEFAULT, 0);
         LockServiceClient client = ClientFixture.client(
                 machine,
                 new ChannelTransport(FakeWire.loop(machine), settings, proxy, fixture.network),

@@ -25,32 +25,21 @@ public record CellGuards(JsonNode cell) {
         return Records.read(cell, CellApi.Cell.class);
     }
 
-    /** Refuses {@code what} in a cell of an earlier version, which would only say that it does not know the request. */
-    public CellGuards needed(String what) {
-        if (status().closed() == null) {
-            throw CommandFailure.refused(
-                    "cell-too-old",
-                    "the cell runs an earlier version, which cannot " + what + "; upgrade all its replicas first");
-        }
-        return this;
-    }
-
     /** Refuses {@code what} unless the cell has strict ACLs. */
     CellGuards strictAclsNeeded(String what) {
-        if (!needed(what).hasStrictAcls()) {
+        if (!hasStrictAcls()) {
             throw CommandFailure.refused(
                     "not-closed", "the cell cannot " + what + " without strict ACLs; see `lockctl acl strict --help`");
         }
         return this;
     }
 
-    /** Reads the deprecated twin of {@code strictAcls}, because released cells send only that. */
     boolean hasStrictAcls() {
-        return Boolean.TRUE.equals(status().closed());
+        return status().strictAcls();
     }
 
     private boolean hasIdentities() {
-        return Boolean.TRUE.equals(status().identities());
+        return status().identities();
     }
 
     /** Whether callers authenticate, but can still undo each other's restrictions because strict ACLs are off. */

@@ -40,7 +40,7 @@ public final class CheckCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        CellGuards guards = CellGuards.of(shell(), client).needed("check its ACLs");
+        CellGuards guards = CellGuards.of(shell(), client);
         AclApi.Check first = shell().call(client, AclApi.checkAcls());
         AllReplicas all = AllReplicas.ask(shell(), guards.status().members(), first);
         AclApi.Check check = Records.read(joined(first, all), AclApi.Check.class);

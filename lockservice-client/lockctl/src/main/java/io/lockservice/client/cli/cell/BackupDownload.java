@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class BackupDownload {
 
-    /** A replica of an earlier release says nothing until its checkpoint is complete, and gives up after 60 s. */
+    /** A replica reports its progress every second, but a proxy may buffer those reports. */
     private static final long SILENT_REPLICA_MS = 70_000;
 
     /** One address may be that of a proxy before several replicas. */
@@ -116,11 +116,10 @@ final class BackupDownload {
         progress.at("waiting for the checkpoint", "");
         Operation request =
                 shell.options().stale().on(CellApi.downloadBackup(revision)).operation();
-        CellStream.Body body = cell.openAtSameReplica(
-                request.path(), request.headers(), Duration.ofMillis(Math.max(timeoutMs, SILENT_REPLICA_MS)));
-        begun++;
-        try (InputStream in = body.bytes()) {
-            return copy(in, body.type().startsWith(CellApi.REPORTED_BACKUP) ? followReports(in) : body.length(), out);
+        try (InputStream in = cell.openAtSameReplica(
+                request.path(), request.headers(), Duration.ofMillis(Math.max(timeoutMs, SILENT_REPLICA_MS)))) {
+            begun++;
+            return copy(in, followReports(in), out);
         }
     }
 
@@ -149,16 +148,15 @@ final class BackupDownload {
         return line.toByteArray();
     }
 
-    /** {@code length} is -1 if a proxy has removed it. */
     private long copy(InputStream in, long length, OutputStream out) throws IOException {
         byte[] chunk = new byte[CHUNK_BYTES];
         long bytes = 0;
         for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
             write(chunk, count, out);
             bytes += count;
-            progress.at("downloading", bytes / MB + (length < 0 ? "" : " of " + length / MB) + " MB");
+            progress.at("downloading", bytes / MB + " of " + length / MB + " MB");
         }
-        if (length >= 0 && bytes != length) {
+        if (bytes != length) {
             throw new EOFException("it sent " + bytes + " of " + length + " bytes");
         }
         return bytes;

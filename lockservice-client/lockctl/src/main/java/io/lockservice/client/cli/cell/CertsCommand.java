@@ -84,11 +84,11 @@ public final class CertsCommand implements Callable<Integer> {
     private boolean renew;
 
     @Option(
-            names = {"--revoke", "--withdraw"},
+            names = "--revoke",
             paramLabel = "NAME",
             description =
                     "adds the certificate of this client or replica to the revocation list withdrawn.txt, and deletes its key."
-                            + " Can be repeated. With --client or --replica, the name gets a new certificate. --withdraw is the old name")
+                            + " Can be repeated. With --client or --replica, the name gets a new certificate")
     private List<String> withdrawn = List.of();
 
     public CertsCommand(Shell shell) {

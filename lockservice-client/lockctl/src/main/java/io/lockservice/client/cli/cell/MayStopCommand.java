@@ -120,10 +120,9 @@ public final class MayStopCommand extends CellCommand {
             throw CommandFailure.usage(
                     "replica " + replica + " is not a member of the cell; `lockctl status` lists the members");
         }
-        // A replica of an earlier version tells no health, and then not even the leader has a priority.
-        List<Reply.ReplicaHealth> health = members.stream().allMatch(each -> each.priority() == null)
-                ? null
-                : members.stream().map(MayStopCommand::health).toList();
+
+        List<Reply.ReplicaHealth> health =
+                members.stream().map(MayStopCommand::health).toList();
         List<Reply.ReplicaState> states =
                 members.stream().map(MayStopCommand::state).toList();
         return new Spares(new Reply.CellState(states, Reply.CellState.UNKNOWN_TOLERANCE, 0, 0, 0, null, health))

@@ -37,7 +37,7 @@ final class Replicas {
     }
 
     /**
-     * Prints the problems and priorities of the replicas, and whom each hears. Replicas of earlier versions tell none of that. The silence of
+     * Prints the problems and priorities of the replicas, and whom each hears. The silence of
      * one of the {@code observers} is no problem of the others.
      */
     static void printHealth(Console console, List<CellApi.Replica> replicas, Set<Integer> observers) {

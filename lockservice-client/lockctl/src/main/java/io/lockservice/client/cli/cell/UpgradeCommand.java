@@ -1,15 +1,12 @@
 package io.lockservice.client.cli.cell;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.cli.shell.CellCommand;
-import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -41,17 +38,6 @@ public final class UpgradeCommand {
             JsonNode answer = shell().call(
                             client, reason.on(CellApi.finishUpgrade()).raw())
                     .json();
-            // Replicas of version 7 report success although another member runs a newer one.
-            CellApi.Cell cell = shell().call(client, CellApi.getCell());
-            for (CellApi.Replica each : cell.members()) {
-                if (each.version() != null && each.version() > Objects.requireNonNullElse(cell.oldestVersion(), 0)) {
-                    throw CommandFailure.refused(
-                            ProblemCode.REPLICA_TOO_OLD.label(),
-                            "the upgrade is not finished: replica " + each.id() + " runs version "
-                                    + each.version()
-                                    + ", but not all members do; see `lockctl status`, and upgrade the others");
-                }
-            }
             shell().print(answer, () -> console().line("the upgrade is finished; no member can go back"));
             return ExitStatus.DONE;
         }

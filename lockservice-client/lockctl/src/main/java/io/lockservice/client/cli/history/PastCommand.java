@@ -1,14 +1,12 @@
 package io.lockservice.client.cli.history;
 
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
-import io.lockservice.client.calls.HistoryApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.tree.TreeCalls;
 
-/** A command that needs a cell with a history, and says so to a cell of an earlier release. */
+/** A command that works with the history of files. */
 abstract class PastCommand extends CellCommand {
     PastCommand(Shell shell) {
         super(shell);
@@ -19,11 +17,7 @@ abstract class PastCommand extends CellCommand {
 
     @Override
     protected final int run(LockServiceClient client) throws InterruptedException {
-        try {
-            work(new TreeCalls(shell(), client));
-            return ExitStatus.DONE;
-        } catch (LockServiceException refusal) {
-            throw HistoryApi.explained(refusal);
-        }
+        work(new TreeCalls(shell(), client));
+        return ExitStatus.DONE;
     }
 }

@@ -1,10 +1,8 @@
 package io.lockservice.client.cli.lock;
 
 import io.lockservice.api.LockMode;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Problems;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.LockApi;
@@ -104,10 +102,7 @@ public final class AcquireCommand extends CellCommand {
             }
             return ExitStatus.DONE;
         } catch (LockServiceException refusal) {
-            if (Problems.isCode(refusal, ProblemCode.SESSION_REQUIRED)) {
-                throw CommandFailure.refused(
-                        "cell-too-old", "the cell runs an earlier version; upgrade it, or use `lockctl lock`");
-            } else if (!WaitResult.isBusy(refusal)) {
+            if (!WaitResult.isBusy(refusal)) {
                 throw refusal;
             }
             shell().failed(refusal);

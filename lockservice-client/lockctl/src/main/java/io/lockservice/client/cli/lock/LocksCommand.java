@@ -6,7 +6,6 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.cli.shell.CellCommand;
-import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
@@ -84,11 +83,7 @@ public final class LocksCommand extends CellCommand {
         try {
             return shell().all(client, LockApi.listLocks(prefix, contended, null), LockApi.LockPage::locks);
         } catch (LockServiceException refusal) {
-            if (Problems.isBadField(refusal, "contended")) {
-                throw CommandFailure.refused(
-                        "cell-too-old",
-                        "the cell runs an earlier version, which cannot select locks; use --sort queue instead");
-            } else if (!Problems.isCode(refusal, ProblemCode.CONTENT_TOO_LARGE)) {
+            if (!Problems.isCode(refusal, ProblemCode.CONTENT_TOO_LARGE)) {
                 throw refusal;
             }
             return shell().all(client, LockApi.listLocks(prefix, contended, ENTRIES), LockApi.LockPage::locks);

@@ -3,8 +3,6 @@ package io.lockservice.client.cli.lock;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Problems;
 import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.cli.shell.CellCommand;
@@ -89,17 +87,7 @@ public final class ReleaseCommand extends CellCommand {
         if (tokens.length > MAX_TOKENS || LongStream.of(tokens).anyMatch(token -> token < 1)) {
             throw CommandFailure.usage("give at most " + MAX_TOKENS + " tokens, as `lockctl locks` shows them");
         }
-        try {
-            shell().show(client, reason.on(LockApi.releaseByForce(lock, tokens)), this::print);
-        } catch (LockServiceException refusal) {
-            if (Problems.isBadField(refusal, "token")) {
-                throw CommandFailure.refused(
-                        "cell-too-old",
-                        "nothing was released: the replica runs an earlier version, which cannot check tokens; close the holder's"
-                                + " session with `lockctl sessions SESSION --end`, or leave out --token");
-            }
-            throw refusal;
-        }
+        shell().show(client, reason.on(LockApi.releaseByForce(lock, tokens)), this::print);
         return ExitStatus.DONE;
     }
 

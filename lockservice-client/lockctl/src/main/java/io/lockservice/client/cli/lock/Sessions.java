@@ -1,13 +1,7 @@
 package io.lockservice.client.cli.lock;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Problems;
 import io.lockservice.client.SessionExpiredException;
-import io.lockservice.client.calls.ApiCall;
-import io.lockservice.client.calls.Records;
 import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
@@ -22,23 +16,10 @@ record Sessions(Shell shell, LockServiceClient client, ReasonOption reason) {
         return shell.all(client, SessionApi.listSessions(principal), SessionApi.SessionPage::sessions);
     }
 
-    /** Reads all that a session has, in pages if need be. Fails with content-too-large only in a cell of an earlier version. */
+    /** Reads all locks, handles and nodes of a session, in as many pages as they need. */
     SessionApi.Detail read(String session) throws InterruptedException {
-        ApiCall<SessionApi.Detail> get = SessionApi.getSession(session);
-        try {
-            return shell.call(client, get);
-        } catch (LockServiceException tooLarge) {
-            if (!Problems.isCode(tooLarge, ProblemCode.CONTENT_TOO_LARGE)) {
-                throw tooLarge;
-            }
-            try {
-                return SessionApi.Detail.joined(shell.all(client, get.limit(PAGE_ENTRIES), List::of));
-            } catch (LockServiceException refusal) {
-                boolean isTooOld =
-                        Problems.isBadField(refusal, "limit") || Problems.isCode(refusal, ProblemCode.REPLICA_TOO_OLD);
-                throw isTooOld ? tooLarge : refusal;
-            }
-        }
+        return SessionApi.Detail.joined(
+                shell.all(client, SessionApi.getSession(session).limit(PAGE_ENTRIES), List::of));
     }
 
     void endAll(String principal) throws InterruptedException {
@@ -61,7 +42,7 @@ record Sessions(Shell shell, LockServiceClient client, ReasonOption reason) {
     }
 
     void end(String session) throws InterruptedException {
-        SessionApi.Detail had = readOrSummarize(session);
+        SessionApi.Detail had = read(session);
         shell.call(client, reason.on(SessionApi.closeSession(session, 0)));
         shell.print(had.json(), () -> {
             say("ended " + session + (had.client().isEmpty() ? "" : " of " + had.client()));
@@ -70,19 +51,6 @@ record Sessions(Shell shell, LockServiceClient client, ReasonOption reason) {
             had.handles().forEach(handle -> say("  closed " + handle.name()));
             had.ephemerals().forEach(node -> say("  gave up the ephemeral node " + node));
         });
-    }
-
-    private SessionApi.Detail readOrSummarize(String session) throws InterruptedException {
-        try {
-            return read(session);
-        } catch (LockServiceException refusal) {
-            // Such a session is the one that an operator wants to end most.
-            if (!Problems.isCode(refusal, ProblemCode.CONTENT_TOO_LARGE)) {
-                throw refusal;
-            }
-            shell.console().note(session + " has too much to list");
-            return Records.read(JsonNodeFactory.instance.objectNode().put("session", session), SessionApi.Detail.class);
-        }
     }
 
     private void say(String line) {

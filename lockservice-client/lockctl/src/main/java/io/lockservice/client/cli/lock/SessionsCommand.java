@@ -5,7 +5,6 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.calls.SessionApi;
-import io.lockservice.client.cli.acl.CellGuards;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
@@ -51,7 +50,6 @@ public final class SessionsCommand extends CellCommand {
     protected int run(LockServiceClient client) throws InterruptedException {
         check();
         if (principal != null) {
-            CellGuards.of(shell(), client).needed("find the sessions of a principal");
             checkVisible(client, principal);
         }
         Sessions sessions = new Sessions(shell(), client, reason);

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.api.history.Moment;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
 import io.lockservice.client.calls.HistoryApi;
 import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.calls.Raw;
@@ -70,12 +69,8 @@ public final class CatCommand extends CellCommand {
     }
 
     private void printVersion(LockServiceClient client, String name, Moment moment) throws InterruptedException {
-        Raw<Buffer> version;
-        try {
-            version = shell().call(client, HistoryApi.readVersion(name, moment).raw());
-        } catch (LockServiceException refusal) {
-            throw HistoryApi.explained(refusal);
-        }
+        Raw<Buffer> version =
+                shell().call(client, HistoryApi.readVersion(name, moment).raw());
         byte[] content = version.value().getBytes();
         if (shell().json()) {
             ObjectNode json = JsonNodeFactory.instance

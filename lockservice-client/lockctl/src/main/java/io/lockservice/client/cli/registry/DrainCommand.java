@@ -236,11 +236,6 @@ public final class DrainCommand extends CellCommand {
     }
 
     private RuntimeException explained(InstanceName instance, LockServiceException refusal) {
-        if (Problems.isCode(refusal, ProblemCode.NOT_FOUND) || Problems.isBadField(refusal, "absent")) {
-            return CommandFailure.refused(
-                    refusal.code(),
-                    "this replica is too old to drain an " + (absent ? "absent " : "") + "instance; upgrade the cell");
-        }
         return instance.explained(refusal, undo ? "" : ", or drain the id before it registers with --absent");
     }
 }

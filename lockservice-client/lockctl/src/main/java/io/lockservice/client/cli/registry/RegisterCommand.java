@@ -1,9 +1,6 @@
 package io.lockservice.client.cli.registry;
 
-import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Problems;
 import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.cli.program.ForwardOption;
 import io.lockservice.client.cli.shell.CellCommand;
@@ -67,19 +64,11 @@ public final class RegisterCommand extends CellCommand {
                 .put("tags", instance.tags())
                 .put("metadata", instance.metadata())
                 .put("check", options.health().forCell());
-        try {
-            String done = name + " is registered; `lockctl services " + name.service() + " " + name.id()
-                    + "` shows what its check finds";
-            shell().show(
-                            client,
-                            ServiceApi.registerInstance(name.service(), name.id(), body),
-                            stored -> console().line(done));
-        } catch (LockServiceException refusal) {
-            // A cell without checks asks for a session.
-            throw Problems.isCode(refusal, ProblemCode.SESSION_REQUIRED)
-                    ? CommandFailure.refused(
-                            refusal.code(), "this replica is too old to check an instance; upgrade the cell")
-                    : refusal;
-        }
+        String done = name + " is registered; `lockctl services " + name.service() + " " + name.id()
+                + "` shows what its check finds";
+        shell().show(
+                        client,
+                        ServiceApi.registerInstance(name.service(), name.id(), body),
+                        _ -> console().line(done));
     }
 }

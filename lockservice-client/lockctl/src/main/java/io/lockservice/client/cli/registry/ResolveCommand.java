@@ -101,7 +101,7 @@ public final class ResolveCommand extends CellCommand {
     }
 
     private void printAddress(ServiceApi.Instance instance) {
-        String health = health(ServiceFormats.status(instance), instance.reason());
+        String health = health(instance.status(), instance.reason());
         console().line(Console.plain(ServiceFormats.hostAndPort(instance) + health));
     }
 

@@ -43,9 +43,4 @@ final class ServiceFormats {
             return host;
         }
     }
-
-    /** An older cell names no status, and has only instances that are up. */
-    static String status(ServiceApi.Instance instance) {
-        return instance.status().isEmpty() ? StatusOption.UP : instance.status();
-    }
 }

@@ -1,9 +1,6 @@
 package io.lockservice.client.cli.registry;
 
-import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Problems;
 import io.lockservice.client.calls.Raw;
 import io.lockservice.client.calls.Records;
 import io.lockservice.client.calls.ServiceApi;
@@ -73,18 +70,9 @@ public final class ServicesCommand extends CellCommand {
     }
 
     private void showInstance(LockServiceClient client, InstanceName name) throws InterruptedException {
-        Raw<ServiceApi.Report> reply;
-        try {
-            reply = shell().call(
-                            client,
-                            ServiceApi.getInstance(name.service(), name.id()).raw());
-        } catch (LockServiceException refusal) {
-            if (!Problems.isCode(refusal, ProblemCode.METHOD_NOT_ALLOWED)) {
-                throw refusal;
-            }
-            showFromList(client, name);
-            return;
-        }
+        Raw<ServiceApi.Report> reply = shell().call(
+                        client,
+                        ServiceApi.getInstance(name.service(), name.id()).raw());
         ServiceApi.Report report = reply.value();
         if (report.instance() == null
                 && report.drain() == null
@@ -92,18 +80,6 @@ public final class ServicesCommand extends CellCommand {
             throw name.missing("");
         }
         shell().print(reply.json(), () -> Verdicts.print(console(), name, report));
-    }
-
-    /** An older cell has only the list. */
-    private void showFromList(LockServiceClient client, InstanceName name) throws InterruptedException {
-        ServiceApi.Instance found = instances(client, name.service(), StatusOption.ANY).instances().stream()
-                .filter(each -> each.id().equals(name.id()))
-                .findFirst()
-                .orElseThrow(() -> name.missing(""));
-        shell().print(name.json().set("instance", found.json()), () -> {
-            console().line(Verdicts.headline(name, found));
-            console().note("this replica is too old to show verdicts and changes; upgrade the cell");
-        });
     }
 
     private void list(List<ServiceApi.Count> all) {
@@ -140,7 +116,7 @@ public final class ServicesCommand extends CellCommand {
     /** {@code label} is a status. */
     private static int count(ServiceApi.Count service, String label) {
         return label.equals(StatusOption.UP)
-                ? service.instanceCount()
+                ? service.up()
                 : label.equals("down") ? service.down() : service.draining();
     }
 
@@ -170,9 +146,7 @@ public final class ServicesCommand extends CellCommand {
 
     /** These lines go to stderr, because scripts read each line of the output as an instance. */
     private void noteDepartures(String name, ServiceApi.Past past) {
-        if (past.exists() == null) {
-            return;
-        } else if (!past.exists()) {
+        if (!past.exists()) {
             console().note("there is no service " + name + "; `lockctl services --status any` lists the names");
             return;
         }

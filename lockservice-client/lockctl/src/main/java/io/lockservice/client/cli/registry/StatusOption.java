@@ -1,14 +1,12 @@
 package io.lockservice.client.cli.registry;
 
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Problems;
 import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Shell;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -48,7 +46,7 @@ final class StatusOption {
         if (tags.contains("")) {
             throw CommandFailure.usage("--tag needs a value");
         }
-        // An older cell takes only one tag, so the others are compared here.
+        // The request selects the first tag, and the others are compared here.
         return shell.await(read(shell, client, service, tags.isEmpty() ? "" : tags.get(0), label))
                 .only(each -> each.tags().containsAll(tags));
     }
@@ -56,14 +54,10 @@ final class StatusOption {
     /** The same for one tag, or for none if {@code tag} is empty. */
     static Future<ServiceApi.Service> read(
             Shell shell, LockServiceClient client, String service, String tag, String label) {
-        Function<String, Future<ServiceApi.Service>> get =
-                status -> shell.begin(client, ServiceApi.getService(ServiceFormats.plain(service), tag, status))
-                        .future();
-        // In a cell that knows no statuses, every instance is up.
-        return get.apply(label.equals(UP) ? "" : label)
-                .recover(refusal -> Problems.isBadField(refusal, "status")
-                        ? get.apply("").map(all -> all.only(each -> label.equals(ANY)))
-                        : Future.failedFuture(refusal));
+        return shell.begin(
+                        client,
+                        ServiceApi.getService(ServiceFormats.plain(service), tag, label.equals(UP) ? "" : label))
+                .future();
     }
 
     /** Lists the services with instances of any status. */

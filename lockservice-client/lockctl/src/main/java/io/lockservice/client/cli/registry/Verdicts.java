@@ -8,7 +8,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Shows people why an instance has its status. An older cell sends no verdicts. */
+/** Shows people why an instance has its status. */
 final class Verdicts {
     private Verdicts() {}
 
@@ -27,15 +27,14 @@ final class Verdicts {
     static String status(ServiceApi.Instance instance) {
         ServiceApi.Drain drain = drain(instance);
         String by = drain == null || drain.operator() ? "operator" : drain.by().isEmpty() ? "team" : drain.by();
-        return ServiceFormats.status(instance) + (instance.drained() ? " (" + by + ")" : "");
+        return instance.status() + (instance.drained() ? " (" + by + ")" : "");
     }
 
     /** The verdicts that the status and its reason hide, in one line. */
     static String others(ServiceApi.Instance instance) {
         return rows(drain(instance), instance.verdicts()).stream()
                 .filter(row -> !row.status.isEmpty())
-                .filter(row ->
-                        !row.status.equals(ServiceFormats.status(instance)) || !row.reason.equals(instance.reason()))
+                .filter(row -> !row.status.equals(instance.status()) || !row.reason.equals(instance.reason()))
                 .map(row -> row.source + " " + row.status + (row.reason.isEmpty() ? "" : ": " + row.reason))
                 .collect(Collectors.joining("; "));
     }

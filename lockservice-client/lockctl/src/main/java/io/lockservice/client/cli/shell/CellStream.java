@@ -41,14 +41,6 @@ public final class CellStream {
     private final Loop loop;
     private int next;
 
-    /**
-     * The body of a successful response.
-     *
-     * @param type its media type
-     * @param length in bytes, or -1 if the response does not declare it
-     */
-    public record Body(String type, long length, InputStream bytes) {}
-
     /** Uses the cell and timeout in the shell's options, and the clock of {@code loop}. */
     public CellStream(Shell shell, Loop loop) {
         this.tls = shell.options().identity().tls(shell.console());
@@ -84,12 +76,12 @@ public final class CellStream {
     }
 
     /**
-     * Asks the replica that {@link #findReplica} has just found, once.
+     * Asks the replica that {@link #findReplica} has just found, once, and returns the body of a successful response.
      *
      * @param patience how long the response may take to begin
      * @throws IOException if it is worth trying again
      */
-    public Body openAtSameReplica(String path, Map<String, String> headers, Duration patience)
+    public InputStream openAtSameReplica(String path, Map<String, String> headers, Duration patience)
             throws IOException, InterruptedException {
         HttpResponse<InputStream> answer = send(client(), request(path, headers), patience);
         Response response = response(answer, path);
@@ -98,10 +90,7 @@ public final class CellStream {
         }
         if (response.verdict(path) == Verdict.DONE) {
 
-            return new Body(
-                    answer.headers().firstValue("Content-Type").orElse(""),
-                    response.number("Content-Length", -1),
-                    new WatchedStream(answer.body(), loop));
+            return new WatchedStream(answer.body(), loop);
         }
         RuntimeException problem = Problems.of(response);
         if (response.verdict(path) == Verdict.REFUSED

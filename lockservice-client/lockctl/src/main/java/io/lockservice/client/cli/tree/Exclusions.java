@@ -72,7 +72,7 @@ final class Exclusions {
     static final class Glob implements ITypeConverter<Pattern> {
         @Override
         public Pattern convert(String pattern) {
-            // Brackets and braces also stand for themselves, as they did in earlier releases.
+            // Brackets and braces also stand for themselves.
             List<String> expressions = new ArrayList<>(List.of(expression(pattern, false)));
             Queue<String> open = new ArrayDeque<>(List.of(pattern));
             for (int count = 1; !open.isEmpty(); ) {

@@ -1,9 +1,8 @@
-package io.lockservice.client.cli.node;
+package io.lockservice.client.cli.acl;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.calls.AclApi;
 import io.lockservice.client.calls.Raw;
-import io.lockservice.client.cli.acl.CellGuards;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
