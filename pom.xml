@@ -63,6 +63,8 @@
     <tests.jvm>-XX:TieredStopAtLevel=1 -XX:MarkSweepAlwaysCompactCount=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages ${tests.options}</tests.jvm>
     <!-- Further options for the JVMs of the tests. The build names no collector, because Java refuses to start if the user names another. -->
     <tests.options/>
+    <!-- The number of test JVMs. Each needs one core and 3 GiB of memory for itself and its replicas. -->
+    <forks>2</forks>
     <!-- Maven ends a JVM of the tests after this time. -->
     <tests.seconds>3600</tests.seconds>
     <!-- The user's shell may be set up for a real cell. The tests must not see its address or credentials. -->
@@ -77,7 +79,9 @@
     <archunit.version>1.5.1</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <curator.version>5.9.0</curator.version>
+    <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
     <errorprone.version>2.54.0</errorprone.version>
+    <!-- The latest release for which all gRPC modules are published. -->
     <grpc.version>1.86.0</grpc.version>
     <jackson.version>2.23.1</jackson.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
@@ -85,6 +89,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <micrometer.version>1.18.1</micrometer.version>
+    <!-- The BOM also selects netty-tcnative, because each Netty release is built for one version of that native library. -->
     <netty.version>4.2.22.Final</netty.version>
     <nimbus.version>10.11.2</nimbus.version>
     <nullaway.version>0.14.4</nullaway.version>
@@ -93,17 +98,18 @@
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- What Spring Integration brings along. -->
-    <reactor.version>3.8.10</reactor.version>
+    <reactor.version>3.9.1</reactor.version>
     <shedlock.version>7.12.0</shedlock.version>
     <!-- The newest of the contract tests that is published; they fit every 7.x. -->
     <shedlock-tests.version>6.6.1</shedlock-tests.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <!-- The last generation that has the interfaces which the starter needs for Spring Boot 3.5. The other Spring libraries match it. -->
-    <spring-boot.version>4.1.4</spring-boot.version>
-    <spring-cloud.version>5.0.5</spring-cloud.version>
-    <spring-integration.version>7.1.4</spring-integration.version>
-    <stork.version>2.7.9</stork.version>
-    <vertx.version>5.2.4</vertx.version>
+    <!-- The other Spring libraries must match this version. -->
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
+    <spring-cloud.version>5.1.1</spring-cloud.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
+    <stork.version>3.0.4</stork.version>
+    <vertx.version>5.2.5</vertx.version>
     <!-- The ZooKeeper port implements the protocol of 3.9, and its tests compare it with that server. -->
     <zookeeper.version>3.9.7</zookeeper.version>
   </properties>
@@ -379,33 +385,6 @@
                   </excludes>
                 </bannedDependencies>
               </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <!--
-            Sets the number of test JVMs, unless -Dforks does. Each gets a core and 3 GiB for itself and its replicas, within a container's
-            limits. There are at most four, because Java lets each heap grow to a quarter of the memory.
-          -->
-          <execution>
-            <id>forks</id>
-            <goals>
-              <goal>bsh-property</goal>
-            </goals>
-            <configuration>
-              <properties>
-                <property>forks</property>
-              </properties>
-              <source>
-                machine = java.lang.management.ManagementFactory.getOperatingSystemMXBean();
-                long bytes = com.sun.management.OperatingSystemMXBean.class.getMethod("getTotalMemorySize", null).invoke(machine, null);
-                int shares = (int) (bytes / (3L * 1024 * 1024 * 1024));
-                forks = Math.max(1, Math.min(4, Math.min(Runtime.getRuntime().availableProcessors(), shares)));
-              </source>
             </configuration>
           </execution>
         </executions>

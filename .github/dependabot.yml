@@ -1,4 +1,4 @@
-# One pull request a month for each ecosystem. Dependabot does not see the tools in .ci/tools, the console's copies of js-yaml and jsdiff,
+# One pull request a month for each ecosystem. Dependabot does not see the tools in .ci/tools, the console's copies of its libraries,
 # or the base of the image.
 version: 2
 updates:
@@ -13,21 +13,11 @@ updates:
     exclude-paths: [lockservice-client/spring-boot-starter/boot-3/**]
     ignore:
       - dependency-name: io.lockservice:*
-      # MapDB is built for these.
-      - dependency-name: org.eclipse.collections:*
-      - dependency-name: org.jetbrains.kotlin:*
+      # MapDB needs classes that the latest milestone has removed.
       - dependency-name: org.mapdb:elsa
-      # Only a released server in the upgrade tests uses it.
-      - dependency-name: org.webjars.npm:js-yaml
-      # ZooKeeper's server in the tests is built for these.
-      - dependency-name: io.dropwizard.metrics:metrics-core
-      - dependency-name: org.xerial.snappy:snappy-java
       # Kafka 4 does not use ZooKeeper.
       - dependency-name: org.apache.kafka:*
         update-types: ['version-update:semver-major']
-      # The starter and the adapters are built for one generation of Spring.
-      - dependency-name: org.springframework*
-        update-types: ['version-update:semver-major', 'version-update:semver-minor']
 
   - package-ecosystem: npm
     directory: /lockservice-client/node

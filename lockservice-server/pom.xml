@@ -35,6 +35,13 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
+      <exclusions>
+        <!-- Only the SockJS event bus bridge uses this library. -->
+        <exclusion>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-bridge-common</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -75,16 +82,16 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- MapDB needs classes that the latest milestone has removed. -->
     <dependency>
       <groupId>org.mapdb</groupId>
       <artifactId>elsa</artifactId>
       <version>3.0.0-M5</version>
     </dependency>
-    <!-- CVE-2026-53914 is in KAPT, a tool for compiling Kotlin, and not in this library. -->
     <dependency>
       <groupId>org.jetbrains.kotlin</groupId>
       <artifactId>kotlin-stdlib</artifactId>
-      <version>1.9.25</version>
+      <version>2.5.0</version>
       <exclusions>
         <exclusion>
           <groupId>org.jetbrains</groupId>
@@ -95,7 +102,7 @@
     <dependency>
       <groupId>org.eclipse.collections</groupId>
       <artifactId>eclipse-collections</artifactId>
-      <version>10.4.0</version>
+      <version>13.0.0</version>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>
@@ -168,13 +175,6 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <!-- Preact with htm, for the console. -->
-    <dependency>
-      <groupId>org.mvnpm</groupId>
-      <artifactId>htm</artifactId>
-      <version>3.1.1</version>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>com.networknt</groupId>
@@ -264,10 +264,6 @@
               <file>${maven.multiModuleProjectDirectory}/config/licenses/netty.txt</file>
             </transformer>
             <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-              <resource>META-INF/lockservice/LICENSE-preact.txt</resource>
-              <file>${maven.multiModuleProjectDirectory}/config/licenses/preact.txt</file>
-            </transformer>
-            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
               <resource>META-INF/lockservice/LICENSE-vertx.txt</resource>
               <file>${maven.multiModuleProjectDirectory}/config/licenses/vertx.txt</file>
             </transformer>
@@ -294,7 +290,7 @@
                 </goals>
                 <configuration>
                   <!-- A program for GeneratedClientTest. It has copies of our libraries, so it is no dependency. -->
-                  <artifact>org.openapitools:openapi-generator-cli:7.27.0</artifact>
+                  <artifact>org.openapitools:openapi-generator-cli:7.29.0</artifact>
                   <outputDirectory>${project.build.directory}</outputDirectory>
                   <stripVersion>true</stripVersion>
                 </configuration>

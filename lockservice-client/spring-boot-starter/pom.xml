@@ -18,8 +18,6 @@
   <properties>
     <module.name>io.lockservice.spring.boot</module.name>
     <starter.package>io.lockservice.spring.boot</starter.package>
-    <!-- What this Spring Boot chooses, instead of what the client's adapters are built with. -->
-    <micrometer.version>1.17.4</micrometer.version>
   </properties>
 
   <dependencyManagement>
@@ -146,7 +144,7 @@
     <dependency>
       <groupId>com.github.ulisesbocchio</groupId>
       <artifactId>jasypt-spring-boot</artifactId>
-      <version>4.0.4</version>
+      <version>7.3.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -190,6 +188,35 @@
       </resource>
     </resources>
     <plugins>
+      <!-- SettingsBootstrap implements an interface of Spring Boot 3.5 that 4.2 has removed. The compiler gets it, but the jar does not. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>spring-boot-3-interface</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifact>org.springframework.boot:spring-boot:${spring-boot-3.version}</artifact>
+              <includes>org/springframework/boot/env/EnvironmentPostProcessor.class</includes>
+              <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+              <overWriteReleases>true</overWriteReleases>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <excludes>
+            <exclude>org/**</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>

@@ -20,7 +20,7 @@
     <runnable.main>io.lockservice.comparison.Main</runnable.main>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <jetcd.version>0.8.7</jetcd.version>
+    <jetcd.version>0.8.8</jetcd.version>
   </properties>
 
   <!-- The versions that jetcd needs; other libraries ask for older ones. -->
@@ -36,6 +36,11 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>3.25.9</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -79,7 +84,7 @@
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
-      <version>4.1.36</version>
+      <version>${dropwizard-metrics.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -21,7 +21,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The starter's build has checked these sources. The versions are not ours to choose, and nothing here is shipped. -->
     <enforcer.skip>true</enforcer.skip>
-    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot.version>${spring-boot-3.version}</spring-boot.version>
     <spring-cloud.version>4.3.3</spring-cloud.version>
     <!-- What this Spring Boot chooses. -->
     <junit.version>5.12.2</junit.version>
@@ -38,7 +38,7 @@
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
       </dependency>
-      <!-- Spring Boot 3 chooses Netty 4.1. SpringBootVersionsIT runs with the version that the manual names. -->
+      <!-- Spring Boot 3 chooses Netty 4.1. HostsIT runs with the version that the manual names. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -117,7 +117,7 @@
       <artifactId>spring-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The passwords of docs/using/spring-config.md. -->
+    <!-- The passwords of docs/using/spring-config.md. The current release is built for Spring Boot 4.2. -->
     <dependency>
       <groupId>com.github.ulisesbocchio</groupId>
       <artifactId>jasypt-spring-boot</artifactId>
@@ -157,8 +157,9 @@
             <configuration>
               <compilerArgs combine.self="override"/>
               <proc>none</proc>
-              <!-- Health needs Spring Boot 4. The others read the files of the starter's build. -->
+              <!-- The first two need Spring Boot 4. The others read the files of the starter's build. -->
               <testExcludes>
+                <exclude>**/Boot4Greeter.java</exclude>
                 <exclude>**/HealthTest.java</exclude>
                 <exclude>**/DocumentTest.java</exclude>
                 <exclude>**/StarterReferenceTest.java</exclude>

@@ -18,6 +18,8 @@
   <properties>
     <module.name>io.lockservice.zookeeper.copy</module.name>
     <runnable.main>io.lockservice.zookeeper.copy.Main</runnable.main>
+    <!-- The tool uses the latest client. Only the tests of the ZooKeeper port need version 3.9. -->
+    <zookeeper.version>3.10.0</zookeeper.version>
     <!-- It is a program in the packages, and no library. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -96,7 +98,7 @@
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
-      <version>4.1.36</version>
+      <version>${dropwizard-metrics.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -57,11 +57,11 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The broker. It brings Kafka's and ZooKeeper's clients along. -->
+    <!-- The broker. It brings Kafka's and ZooKeeper's clients along. Kafka 4 does not use ZooKeeper. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
-      <version>3.9.1</version>
+      <version>3.9.2</version>
       <scope>test</scope>
     </dependency>
     <dependency>

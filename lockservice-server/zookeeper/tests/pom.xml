@@ -65,7 +65,7 @@
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
-      <version>4.1.36</version>
+      <version>${dropwizard-metrics.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,6 +1,6 @@
 // The frame around all pages: where the user is, who the user is, and whether the cell can be reached.
 
-import {html, render, useEffect, useLayoutEffect, useRef, useState} from './htm.js';
+import {html, render, useEffect, useLayoutEffect, useRef, useState} from './html.js';
 import {Refusal, getCell, getRaw, login} from './api.js';
 import {discardAll, unsaved} from './drafts.js';
 import {findings} from './health.js';

@@ -1,6 +1,6 @@
 // Leads to other names: the directories above one, and those that a user may read who may not read the whole cell.
 
-import {html, useState} from './htm.js';
+import {html, useState} from './html.js';
 import {inUrl} from './api.js';
 import {Field, NameLink} from './parts.js';
 import {rootOf, servicesOf} from './user.js';

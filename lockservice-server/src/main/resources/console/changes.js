@@ -1,6 +1,6 @@
 // The dialogs that make a directory and delete a node.
 
-import {html, useState} from './htm.js';
+import {html, useState} from './html.js';
 import {get, getPart, inUrl, recheck} from './api.js';
 import {keepsHistory} from './keeping.js';
 import {useOnce} from './live.js';

@@ -1,6 +1,6 @@
 // A line chart of up to an hour.
 
-import {html, useEffect, useRef, useState} from './htm.js';
+import {html, useEffect, useRef, useState} from './html.js';
 import {clock, count} from './parts.js';
 
 const MINUTE_MS = 60_000;

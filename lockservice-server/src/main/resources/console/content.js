@@ -1,6 +1,6 @@
 // The content of a file, to look at.
 
-import {html, useMemo} from './htm.js';
+import {html, useMemo} from './html.js';
 import {indented} from './json.js';
 import {Badge, bytes} from './parts.js';
 import {Fault, faultOf, formatOf} from './syntax.js';

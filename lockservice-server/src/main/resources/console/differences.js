@@ -1,6 +1,6 @@
 // The differences between two contents of a file, line by line.
 
-import {html, useMemo} from './htm.js';
+import {html, useMemo} from './html.js';
 import Diff from './jsdiff.js';
 import {bytes, count, plural} from './parts.js';
 import {BOM, textOf} from './text.js';

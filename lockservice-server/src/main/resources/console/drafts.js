@@ -1,6 +1,6 @@
 // Text that is not saved yet. The tab keeps it, so it outlives a visit to another page, a reload and a new login.
 
-import {useState} from './htm.js';
+import {useState} from './html.js';
 
 const PREFIX = 'lockservice-draft:';
 

@@ -1,6 +1,6 @@
 // The dialogs that drain an instance and undo that, and who gets them.
 
-import {html, useState} from './htm.js';
+import {html, useState} from './html.js';
 import {get, recheck} from './api.js';
 import {Confirmation, Field} from './parts.js';
 import {servicesOf, useIsNamed} from './user.js';

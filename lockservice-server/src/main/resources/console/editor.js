@@ -1,6 +1,6 @@
 // Edits a file or writes a new one, and never overwrites a version that the user has not seen.
 
-import {html, useLayoutEffect, useMemo, useRef, useState} from './htm.js';
+import {html, useLayoutEffect, useMemo, useRef, useState} from './html.js';
 import {change, inUrl} from './api.js';
 import {Content} from './content.js';
 import {Differences} from './differences.js';

@@ -1,6 +1,6 @@
 // Changes in the cell, as they happen.
 
-import {html, useEffect, useRef, useState} from './htm.js';
+import {html, useEffect, useRef, useState} from './html.js';
 import {stream} from './api.js';
 import {Below, directoryOf} from './below.js';
 import {Badge, Filter, NameLink, Problem, When, count} from './parts.js';

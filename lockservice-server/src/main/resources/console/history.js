@@ -1,6 +1,6 @@
 // The versions of a file, or the changes in a directory, and the ways back.
 
-import {html, useState} from './htm.js';
+import {html, useState} from './html.js';
 import {get, inUrl} from './api.js';
 import {Elsewhere, Trail} from './below.js';
 import {Erasure, Rule, RuleChange, keepsHistory} from './keeping.js';

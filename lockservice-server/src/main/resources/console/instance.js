@@ -1,6 +1,6 @@
 // One instance: what its drain, its program and its check say, and how that has changed lately.
 
-import {html, useState} from './htm.js';
+import {html, useState} from './html.js';
 import {get} from './api.js';
 import {Drain, NoDrains, actionOn, isBinding, servicePath, useMayDrain} from './drains.js';
 import {useLive} from './live.js';

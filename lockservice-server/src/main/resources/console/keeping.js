@@ -1,6 +1,6 @@
 // How much history a name keeps: the rule that counts, and the dialogs that set a rule and erase a history.
 
-import {html, useState} from './htm.js';
+import {html, useState} from './html.js';
 import {get, inUrl, recheck} from './api.js';
 import {Confirmation, Field, NameLink, duration, plural} from './parts.js';
 

@@ -1,6 +1,6 @@
 // The nodes in a directory, or those below it whose names have a text.
 
-import {html} from './htm.js';
+import {html} from './html.js';
 import {get, getAll, inUrl} from './api.js';
 import {useLive, usePages} from './live.js';
 import {Badge, NameLink, Problem, When, bytes, count} from './parts.js';

@@ -1,6 +1,6 @@
 // Data that stay up to date while the page is open.
 
-import {useEffect, useRef, useState} from './htm.js';
+import {useEffect, useRef, useState} from './html.js';
 
 const PAUSE_FACTOR = 4;
 

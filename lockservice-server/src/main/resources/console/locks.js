@@ -1,6 +1,6 @@
 // Locks: who holds them, and who waits.
 
-import {html, useMemo, useState} from './htm.js';
+import {html, useMemo, useState} from './html.js';
 import {getAll, getPart, inUrl} from './api.js';
 import {Below, directoryOf} from './below.js';
 import {useLive} from './live.js';

@@ -1,6 +1,6 @@
 // Files and directories: what is in them, and what the user can do with them.
 
-import {html, useEffect, useRef, useState} from './htm.js';
+import {html, useEffect, useRef, useState} from './html.js';
 import {inUrl} from './api.js';
 import {Elsewhere, Trail} from './below.js';
 import {Deletion, NewDirectory} from './changes.js';

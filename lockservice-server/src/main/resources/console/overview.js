@@ -1,6 +1,6 @@
 // The cell at a glance.
 
-import {html} from './htm.js';
+import {html} from './html.js';
 import {getPlain, getRaw} from './api.js';
 import {Chart} from './chart.js';
 import {findings, observes, votes} from './health.js';

@@ -1,6 +1,6 @@
 // What several pages show in the same way.
 
-import {html, useEffect, useLayoutEffect, useRef, useState} from './htm.js';
+import {html, useEffect, useLayoutEffect, useRef, useState} from './html.js';
 import {Refusal, change, inUrl} from './api.js';
 
 const NUMBERS = new Intl.NumberFormat('en');

@@ -1,6 +1,6 @@
 // Quotas: who uses how much of each.
 
-import {html} from './htm.js';
+import {html} from './html.js';
 import {getPlain} from './api.js';
 import {useLive} from './live.js';
 import {Meter, NameLink, Problem, bytes, count} from './parts.js';

@@ -1,7 +1,7 @@
 // The replicas, how far each has the log, and which hears which.
 
 import {observes} from './health.js';
-import {html} from './htm.js';
+import {html} from './html.js';
 import {Action, Badge, count, duration, hostAndPort} from './parts.js';
 import {Table} from './table.js';
 

@@ -1,6 +1,6 @@
 // Who may do what with a node, and the dialog that sets its ACLs.
 
-import {html, useEffect, useState} from './htm.js';
+import {html, useEffect, useState} from './html.js';
 import {get, inUrl} from './api.js';
 import {useLive, useSettled} from './live.js';
 import {lastPart} from './nodes.js';

@@ -1,6 +1,6 @@
 // The dialog that gives a file or a directory the contents of an earlier revision. It does only what its dry run has shown.
 
-import {html, useState} from './htm.js';
+import {html, useState} from './html.js';
 import {ask, getBytes, inUrl} from './api.js';
 import {useOnce} from './live.js';
 import {isAudited, lastPart} from './nodes.js';

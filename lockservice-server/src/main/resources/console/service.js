@@ -1,6 +1,6 @@
 // The instances of one service, the worst first, their drains, and the instances that have left.
 
-import {html, useMemo, useState} from './htm.js';
+import {html, useMemo, useState} from './html.js';
 import {get} from './api.js';
 import {Drain, DrainAhead, NoDrains, actionOn, isBinding, servicePath, useMayDrain} from './drains.js';
 import {useLive} from './live.js';

@@ -1,6 +1,6 @@
 // All services, the worst first.
 
-import {html, useMemo} from './htm.js';
+import {html, useMemo} from './html.js';
 import {get, getAll} from './api.js';
 import {GoTo} from './below.js';
 import {Instance} from './instance.js';

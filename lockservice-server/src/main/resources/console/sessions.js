@@ -1,6 +1,6 @@
 // Sessions: programs that are connected, and what they hold.
 
-import {html, useMemo, useState} from './htm.js';
+import {html, useMemo, useState} from './html.js';
 import {get, getAll, getPart} from './api.js';
 import {useLive, usePages} from './live.js';
 import {Action, Badge, Filter, Lease, Machine, NameLink, Problem, count, duration, machineOf} from './parts.js';

@@ -1,6 +1,6 @@
 // What the pages about services and instances have in common.
 
-import {html} from './htm.js';
+import {html} from './html.js';
 import {Badge, hostAndPort} from './parts.js';
 
 /** What an instance can be. */

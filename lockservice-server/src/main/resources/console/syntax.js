@@ -1,8 +1,8 @@
 // Finds and shows the first fault in JSON or YAML.
 
-import {html} from './htm.js';
+import {html} from './html.js';
 import {jsonFault} from './json.js';
-import {DEFAULT_SCHEMA, Type, loadAll} from './yaml.js';
+import {CORE_SCHEMA, binaryTag, loadAll, mergeTag, omapTag, pairsTag, realMapTag, seqTag, setTag, strTag, timestampTag} from './yaml.js';
 
 export const FORMATS = ['text', 'JSON', 'YAML'];
 
@@ -19,11 +19,14 @@ export function formatOf(name, ...texts) {
 }
 
 /** A tag such as `!Ref` is the business of the program that reads the file. */
-const SCHEMA = DEFAULT_SCHEMA.extend(['scalar', 'sequence', 'mapping'].map(kind => new Type('!', {kind, multi: true})));
+const LOCAL_TAGS = [strTag, seqTag, realMapTag].map(tag => ({...tag, tagName: '!', matchByTagPrefix: true}));
+
+/** YAML 1.2, with keys of any type and with the additional types of YAML 1.1. */
+const SCHEMA = CORE_SCHEMA.withTags(realMapTag, mergeTag, binaryTag, omapTag, pairsTag, setTag, timestampTag, ...LOCAL_TAGS);
 
 function yamlFault(text) {
     try {
-        loadAll(text, null, {schema: SCHEMA});
+        loadAll(text, {schema: SCHEMA});
         return null;
     } catch (failed) {
         return {at: Math.min(failed.mark?.position ?? 0, text.length), reason: failed.reason ?? failed.message};

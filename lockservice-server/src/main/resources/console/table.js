@@ -1,6 +1,6 @@
 // Tables that the user can sort, and their pages.
 
-import {html, useLayoutEffect, useMemo, useState} from './htm.js';
+import {html, useLayoutEffect, useMemo, useState} from './html.js';
 import {MAX_ENTRIES} from './api.js';
 import {useLive, useSlice} from './live.js';
 import {Problem, count} from './parts.js';

@@ -1,6 +1,6 @@
 // One change of a node, in the history or in the plan of a rollback.
 
-import {html, useState} from './htm.js';
+import {html, useState} from './html.js';
 import {getBytes, inUrl} from './api.js';
 import {Content} from './content.js';
 import {Differences} from './differences.js';

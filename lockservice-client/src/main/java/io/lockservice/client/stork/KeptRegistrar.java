@@ -11,10 +11,12 @@ import io.smallrye.stork.api.Metadata;
 import io.smallrye.stork.api.MetadataKey;
 import io.smallrye.stork.api.ServiceRegistrar;
 import io.vertx.core.Future;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,26 +26,51 @@ import org.jspecify.annotations.Nullable;
 final class KeptRegistrar implements ServiceRegistrar<Metadata.NoMetadataKey> {
     private final NameRegistry registry;
     private final String id;
-    private final Map<String, Map<String, Registration>> held = new HashMap<>();
+    private final Map<String, Map<String, Held>> held = new HashMap<>();
 
-    /** {@code id} is the id of the instance; if it is empty, the address and port are used. */
+    /** A registration, and the instance that it was last given. */
+    private record Held(Registration registration, Instance instance) {}
+
+    /** {@code id} is the id of the instance; if it is empty, Stork's instance name is used, or else the address and port. */
     KeptRegistrar(NameRegistry registry, String id) {
         this.registry = registry;
         this.id = id;
     }
 
+    /** This method is abstract in Stork 2. */
     @Override
     public Uni<Void> registerServiceInstance(
             String serviceName, Metadata<Metadata.NoMetadataKey> metadata, String ipAddress, int defaultPort) {
+        return registerServiceInstance(serviceName, null, List.of(), metadata, ipAddress, defaultPort);
+    }
+
+    @Override
+    public Uni<Void> registerServiceInstance(
+            String serviceName,
+            @Nullable String instanceName,
+            Metadata<Metadata.NoMetadataKey> metadata,
+            String ipAddress,
+            int defaultPort) {
+        return registerServiceInstance(serviceName, instanceName, List.of(), metadata, ipAddress, defaultPort);
+    }
+
+    @Override
+    public Uni<Void> registerServiceInstance(
+            String serviceName,
+            @Nullable String instanceName,
+            @Nullable List<String> tags,
+            Metadata<Metadata.NoMetadataKey> metadata,
+            String ipAddress,
+            int defaultPort) {
         checkAddressNotNull(ipAddress);
         return Uni.createFrom().deferred(() -> {
-            Instance instance = Instance.at(ipAddress, defaultPort);
+            Instance instance = new Instance(ipAddress, defaultPort, tags == null ? List.of() : tags, Map.of(), 1);
             // With wildcards, because Stork itself passes keys of other types than declared.
             Map<? extends MetadataKey, ?> all = metadata.getMetadata();
             for (Map.Entry<? extends MetadataKey, ?> each : all.entrySet()) {
                 instance = instance.withMetadata(each.getKey().getName(), String.valueOf(each.getValue()));
             }
-            return LocalDiscovery.answer(registry, register(serviceName, instance));
+            return LocalDiscovery.answer(registry, register(serviceName, instanceName, instance));
         });
     }
 
@@ -56,6 +83,7 @@ final class KeptRegistrar implements ServiceRegistrar<Metadata.NoMetadataKey> {
                         registry,
                         register(
                                 options.serviceName(),
+                                null,
                                 new Instance(
                                         options.ipAddress(),
                                         options.defaultPort(),
@@ -66,20 +94,39 @@ final class KeptRegistrar implements ServiceRegistrar<Metadata.NoMetadataKey> {
 
     /** Deregisters all instances of the service that were registered here. */
     @Override
+    @SuppressWarnings("deprecation") // The method is abstract, and Stork's Service still calls it.
     public Uni<Void> deregisterServiceInstance(String serviceName) {
-        return Uni.createFrom().deferred(() -> LocalDiscovery.answer(registry, deregister(serviceName)));
+        return deregisterIf(serviceName, _ -> true);
     }
 
-    private synchronized Future<Void> register(String service, Instance instance) {
-        String name = id.isEmpty() ? instance.hostAndPort() : id;
-        Map<String, Registration> ofService = held.computeIfAbsent(service, ignored -> new HashMap<>());
-        Registration known = ofService.get(name);
-        if (known != null) {
-            return unlessRefused(known, known.update(instance));
-        }
-        Registration registration = registry.register(service, name, instance);
-        ofService.put(name, registration);
-        return unlessRefused(registration, registration.registered());
+    @Override
+    public Uni<Void> deregisterServiceInstance(String serviceName, String instanceName) {
+        return deregisterIf(
+                serviceName, each -> !id.isEmpty() || each.registration().id().equals(instanceName));
+    }
+
+    @Override
+    public Uni<Void> deregisterServiceInstance(String serviceName, String ipAddress, int port) {
+        return deregisterIf(
+                serviceName,
+                each -> each.instance()
+                        .hostAndPort()
+                        .equals(Instance.at(ipAddress, port).hostAndPort()));
+    }
+
+    private Uni<Void> deregisterIf(String service, Predicate<Held> isWanted) {
+        return Uni.createFrom().deferred(() -> LocalDiscovery.answer(registry, deregister(service, isWanted)));
+    }
+
+    private synchronized Future<Void> register(String service, @Nullable String instanceName, Instance instance) {
+        String name = !id.isEmpty()
+                ? id
+                : instanceName == null || instanceName.isBlank() ? instance.hostAndPort() : instanceName;
+        Map<String, Held> ofService = held.computeIfAbsent(service, ignored -> new HashMap<>());
+        Held known = ofService.get(name);
+        Registration registration = known == null ? registry.register(service, name, instance) : known.registration();
+        ofService.put(name, new Held(registration, instance));
+        return unlessRefused(registration, known == null ? registration.registered() : registration.update(instance));
     }
 
     /**
@@ -109,9 +156,9 @@ final class KeptRegistrar implements ServiceRegistrar<Metadata.NoMetadataKey> {
     }
 
     private synchronized void withdraw(Registration registration) {
-        Map<String, Registration> ofService = held.get(registration.service());
+        Map<String, Held> ofService = held.get(registration.service());
         if (ofService != null) {
-            ofService.remove(registration.id(), registration);
+            ofService.values().removeIf(each -> each.registration().equals(registration));
         }
         registration.deregister();
     }
@@ -120,13 +167,13 @@ final class KeptRegistrar implements ServiceRegistrar<Metadata.NoMetadataKey> {
      * Starts to deregister with the monitor held. A new registration of the same instance comes later, and waits for the
      * end of this one.
      */
-    private synchronized Future<Void> deregister(String service) {
-        Map<String, Registration> gone = held.remove(service);
-        return gone == null
-                ? Future.succeededFuture()
-                : Future.join(gone.values().stream()
-                                .map(Registration::deregister)
-                                .toList())
-                        .mapEmpty();
+    private synchronized Future<Void> deregister(String service, Predicate<Held> isWanted) {
+        Collection<Held> all = held.getOrDefault(service, new HashMap<>()).values();
+        List<Held> gone = all.stream().filter(isWanted).toList();
+        all.removeAll(gone);
+        return Future.join(gone.stream()
+                        .map(each -> each.registration().deregister())
+                        .toList())
+                .mapEmpty();
     }
 }

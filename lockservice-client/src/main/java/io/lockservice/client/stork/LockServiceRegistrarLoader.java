@@ -13,7 +13,7 @@ import java.util.Set;
  * registered across lost sessions and restarts of the cell until they are deregistered. Parameters:
  *
  * <ul>
- *   <li>{@code instance}: the id of the instance, unique in its service; by default {@code address:port};
+ *   <li>{@code instance}: the id of the instance, unique in its service; by default Stork's instance name, or else {@code address:port};
  *   <li>{@code urls} and the parameters for TLS and token files: as in {@link LockServiceDiscoveryLoader};
  *   <li>{@code client}: the client name, required if {@code urls} is set and not allowed otherwise. Keep the name the same across restarts,
  *       so that the program can replace its earlier registrations at once. No other program may use the name;

@@ -237,20 +237,39 @@ class StorkTest {
         fixture.cell.endAllSessions();
         fixture.time.advanceMs(20_000);
         assertEquals(List.of("10.0.0.1:80"), fixture.cell.addresses("web"));
-        later(web.registerInstance("web", "10.0.0.2", 80).subscribeAsCompletionStage());
+        later(web.registerInstance("10.0.0.2", 80).subscribeAsCompletionStage());
         assertEquals(2, fixture.cell.addresses("web").size(), "each place is an instance of its own");
         Instance seen = fixture.now(registry.resolve("web")).instances().get(0).instance();
         assertEquals(List.of("blue"), seen.tags());
         assertEquals(Map.of("zone", "a"), seen.metadata());
-        later(web.deregisterServiceInstance("web").subscribeAsCompletionStage());
+        later(web.deregisterServiceInstance().subscribeAsCompletionStage());
         assertEquals(List.of(), fixture.cell.addresses("web"));
-        web.deregisterServiceInstance("web").subscribeAsCompletionStage().get(30, TimeUnit.SECONDS);
-        later(web.registerInstance("web", "10.0.0.1", 80).subscribeAsCompletionStage());
+        web.deregisterServiceInstance().subscribeAsCompletionStage().get(30, TimeUnit.SECONDS);
+        later(web.registerInstance("10.0.0.1", 80).subscribeAsCompletionStage());
         assertEquals(List.of("10.0.0.1:80"), fixture.cell.addresses("web"), "and it may come back");
-        assertThrows(IllegalArgumentException.class, () -> web.registerInstance("web", " ", 80));
+        assertThrows(IllegalArgumentException.class, () -> web.registerInstance(" ", 80));
         assertInstanceOf(
                 IllegalArgumentException.class,
-                causeOf(web.registerInstance("web", "10.0.0.2", 0).subscribeAsCompletionStage()));
+                causeOf(web.registerInstance("10.0.0.2", 0).subscribeAsCompletionStage()));
+    }
+
+    @Test
+    void oneInstanceIsDeregisteredByItsNameOrItsAddress() throws Exception {
+        TestConfiguration.register("web", Map.of());
+        Service web = service("web");
+        later(web.registerNamedInstance("a", List.of("blue"), "10.0.0.1", 80).subscribeAsCompletionStage());
+        later(web.registerNamedInstance("b", "10.0.0.2", 80).subscribeAsCompletionStage());
+        later(web.registerInstance("10.0.0.3", 80).subscribeAsCompletionStage());
+        later(web.deregisterNamedInstance("b").subscribeAsCompletionStage());
+        later(web.deregisterServiceInstance("10.0.0.3", 80).subscribeAsCompletionStage());
+        assertEquals(List.of("10.0.0.1:80"), fixture.cell.addresses("web"));
+        assertEquals(
+                List.of("blue"),
+                fixture.now(registry.resolve("web"))
+                        .instances()
+                        .getFirst()
+                        .instance()
+                        .tags());
     }
 
     @Test

@@ -31,7 +31,8 @@ final class ConsoleResourceTest extends ResourceTest {
             }
         }
         assertTrue(
-                seen.containsAll(Set.of("app.js", "htm.js", "overview.js", "style.css", "yaml.js")), seen.toString());
+                seen.containsAll(Set.of("app.js", "hooks.js", "overview.js", "style.css", "yield.js")),
+                seen.toString());
     }
 
     @Test

@@ -157,6 +157,5 @@ final class SettingsBootstrap implements ApplicationListener<SpringApplicationEv
 
     static final class Boot4 extends PostProcessor implements org.springframework.boot.EnvironmentPostProcessor {}
 
-    @SuppressWarnings("removal")
     static final class Boot3 extends PostProcessor implements org.springframework.boot.env.EnvironmentPostProcessor {}
 }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.encrypt.EncryptorFactory;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -26,10 +27,14 @@ import org.springframework.core.io.DefaultResourceLoader;
 class SettingsPostProcessorsTest extends SettingsFixture {
     private static final String EXPORTED = "shop.exported";
 
-    /** It has the interface of Spring Boot 3, which version 4 still calls at the start. */
-    @SuppressWarnings("removal")
-    static class Greeter implements org.springframework.boot.env.EnvironmentPostProcessor {
-        @Override
+    /** The entry of {@code spring.factories} for the interface that this Spring Boot calls. */
+    private static final String GREETER = SpringBootVersion.getVersion().startsWith("3.")
+            ? "org.springframework.boot.env.EnvironmentPostProcessor=" + Boot3Greeter.class.getName()
+            : "org.springframework.boot.EnvironmentPostProcessor=io.lockservice.spring.boot.Boot4Greeter";
+
+    static class Boot3Greeter extends Greeter implements org.springframework.boot.env.EnvironmentPostProcessor {}
+
+    abstract static class Greeter {
         public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
             String name = environment.getProperty("guest", "nobody");
             System.setProperty(EXPORTED, name);
@@ -50,9 +55,7 @@ class SettingsPostProcessorsTest extends SettingsFixture {
     @ValueSource(booleans = {false, true})
     void onlyWhatComesFromAcceptedFilesChanges(boolean isEncrypted, @TempDir Path classes, CapturedOutput output)
             throws IOException {
-        Files.writeString(
-                Files.createDirectory(classes.resolve("META-INF")).resolve("spring.factories"),
-                "org.springframework.boot.env.EnvironmentPostProcessor=" + Greeter.class.getName());
+        Files.writeString(Files.createDirectory(classes.resolve("META-INF")).resolve("spring.factories"), GREETER);
         write("shop.yml", "guest: Ann");
         String plain = String.join(",", network.urls());
         String urls = isEncrypted

@@ -22,7 +22,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.jasypt.encryption.StringEncryptor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +35,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 import org.springframework.security.crypto.encrypt.TextEncryptor;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** Passwords that are encrypted, and that change. */
 @Tag("long")
@@ -123,9 +123,10 @@ class SettingsSecretsTest extends SettingsFixture {
     @Test
     void jasyptDecryptsBeforeAnyBeanLooks(CapturedOutput output) {
         ConfigurableApplicationContext context = start(WithJasypt.class, "jasypt.encryptor.password=example");
-        StringEncryptor jasypt = context.getBean(StringEncryptor.class);
+        // The type of this bean differs between the versions for Spring Boot 3.5 and 4.
+        Object jasypt = context.getBean("lazyJasyptStringEncryptor");
         Safe safe = context.getBean(Safe.class);
-        String pin = "safe.pin: ENC(" + jasypt.encrypt("1") + ")";
+        String pin = "safe.pin: ENC(" + ReflectionTestUtils.invokeMethod(jasypt, "encrypt", "1") + ")";
         write("shop.yml", pin);
         until("the change arrives", () -> safe.pins.size() == 1);
         write("shop.yml", pin + "\nsafe.size: large");

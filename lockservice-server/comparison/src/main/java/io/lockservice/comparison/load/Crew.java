@@ -1,11 +1,11 @@
 package io.lockservice.comparison.load;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Clients that generate load, each in a thread of its own, until this object is closed. */
@@ -92,7 +92,7 @@ public final class Crew implements AutoCloseable {
                 }
                 // The last answer usually arrives during the sleep, so in this order the thread wakes only once.
                 if (dueNanos.isPresent()) {
-                    sleepUntil(dueNanos.getAsLong());
+                    Thread.sleep(Duration.ofNanos(dueNanos.getAsLong() - System.nanoTime()));
                 }
                 free.acquire();
                 begin(client, participant, dueNanos.orElseGet(System::nanoTime), free);
@@ -108,16 +108,6 @@ public final class Crew implements AutoCloseable {
     private boolean isAfterClosing(OptionalLong dueNanos) {
         Long closed = closedNanos;
         return closed != null && (dueNanos.isEmpty() || dueNanos.getAsLong() - closed > 0);
-    }
-
-    /** Java 17 rounds {@link Thread#sleep} to milliseconds, which would be added to each latency. */
-    private static void sleepUntil(long dueNanos) throws InterruptedException {
-        while (dueNanos - System.nanoTime() > 0) {
-            LockSupport.parkNanos(dueNanos - System.nanoTime());
-            if (Thread.interrupted()) {
-                throw new InterruptedException();
-            }
-        }
     }
 
     private void begin(int client, Participant participant, long beginNanos, Semaphore free)

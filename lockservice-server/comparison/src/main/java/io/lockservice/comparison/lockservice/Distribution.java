@@ -7,7 +7,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 
-/** Puts the server where its package has it, so that the replicas run with the package's start script and class data. */
+/** Puts the server where its package has it, so that the replicas run with the package's start script and AOT cache. */
 public final class Distribution {
     private static final Map<String, String> FILES = Map.of(
             "lib/lockservice-server.jar", "lockservice-server/target/lockservice-server.jar",
@@ -33,7 +33,7 @@ public final class Distribution {
         }
     }
 
-    /** Also makes the class data. That takes a minute, unless {@code home} has it for this build and this Java. */
+    /** Also creates the AOT cache. That takes a minute, unless {@code home} has it for this build and this Java. */
     public static void install(Path sources, Path home) throws IOException, InterruptedException {
         copy(sources, home);
         String java = Runtime.version().toString();
@@ -41,7 +41,8 @@ public final class Distribution {
             return;
         }
         if (script(home, "faster-start").inheritIO().start().waitFor() != 0) {
-            throw new IOException("the class data of the server cannot be made: " + home + "/bin/faster-start failed");
+            throw new IOException(
+                    "the AOT cache of the server cannot be created: " + home + "/bin/faster-start failed");
         }
         Files.writeString(stamp(home), java);
     }
@@ -55,6 +56,6 @@ public final class Distribution {
     }
 
     private static Path stamp(Path home) {
-        return home.resolve("java-of-class-data");
+        return home.resolve("java-of-aot-cache");
     }
 }

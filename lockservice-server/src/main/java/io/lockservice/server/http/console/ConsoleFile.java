@@ -1,5 +1,7 @@
 package io.lockservice.server.http.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +10,6 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.zip.CRC32C;
 
 /**
@@ -37,6 +38,7 @@ record ConsoleFile(String type, Buffer content, String tag) {
             "events.js",
             "health.js",
             "history.js",
+            "html.js",
             "instance.js",
             "json.js",
             "keeping.js",
@@ -61,6 +63,15 @@ record ConsoleFile(String type, Buffer content, String tag) {
             "user.js",
             "versions.js");
 
+    /** The names under which the libraries are served, and their files in the resource directory {@code console}. */
+    private static final Map<String, String> LIBRARIES = Map.of(
+            "hooks.js", "preact/hooks.mjs",
+            "htm.js", "htm/htm.mjs",
+            "jsdiff.js", "jsdiff/base.js",
+            "preact.js", "preact/preact.mjs",
+            "yaml.js", "js-yaml/js-yaml.mjs",
+            "yield.js", "jsdiff/yield.js");
+
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
 
@@ -72,24 +83,26 @@ record ConsoleFile(String type, Buffer content, String tag) {
                 String path = name.equals("index.html") ? "/" : ConsoleResource.PATH + "/" + name;
                 files.put(path, of(name, read("/console/" + name)));
             }
-            // This file has Preact too.
-            files.put(ConsoleResource.PATH + "/htm.js", of("htm.js", htm()));
-            byte[] yaml = read("/console/js-yaml/js-yaml.mjs");
-            files.put(ConsoleResource.PATH + "/yaml.js", of("yaml.js", yaml));
-            files.put(ConsoleResource.PATH + "/jsdiff.js", of("jsdiff.js", read("/console/jsdiff/base.js")));
+            for (Map.Entry<String, String> library : LIBRARIES.entrySet()) {
+                String name = library.getKey();
+                files.put(ConsoleResource.PATH + "/" + name, of(name, readLibrary(library.getValue())));
+            }
         } catch (IOException unreadable) {
             throw new UncheckedIOException("could not read the files of the console", unreadable);
         }
         return Map.copyOf(files);
     }
 
-    /** It comes as a jar, so that its version is named in {@code pom.xml} only. */
-    private static byte[] htm() throws IOException {
-        Properties about = new Properties();
-        try (InputStream in = open("/META-INF/maven/org.mvnpm/htm/pom.properties")) {
-            about.load(in);
-        }
-        return read("/META-INF/resources/_static/htm/" + about.getProperty("version") + "/preact/standalone.module.js");
+    /**
+     * Points the imports of a library to the served files, because the page's policy forbids an inline import map. Also disables
+     * js-yaml's check of the indentation within brackets and quotes: the YAML parsers of most applications accept such files.
+     */
+    private static byte[] readLibrary(String file) throws IOException {
+        return new String(read("/console/" + file), UTF_8)
+                .replace("from\"preact\"", "from\"./preact.js\"")
+                .replace("from '../util/yield.js'", "from './yield.js'")
+                .replace("throwError(state, \"deficient indentation\");", "{}")
+                .getBytes(UTF_8);
     }
 
     private static ConsoleFile of(String name, byte[] content) {
@@ -103,16 +116,11 @@ record ConsoleFile(String type, Buffer content, String tag) {
     }
 
     private static byte[] read(String resource) throws IOException {
-        try (InputStream in = open(resource)) {
+        try (InputStream in = ConsoleFile.class.getResourceAsStream(resource)) {
+            if (in == null) {
+                throw new IOException("the class path has no " + resource);
+            }
             return in.readAllBytes();
         }
-    }
-
-    private static InputStream open(String resource) throws IOException {
-        InputStream in = ConsoleFile.class.getResourceAsStream(resource);
-        if (in == null) {
-            throw new IOException("the class path has no " + resource);
-        }
-        return in;
     }
 }
