@@ -61,4 +61,4 @@ class Attempt {
     }
 }
 
-module.exports = { Attempt };
+exports.Attempt = Attempt;

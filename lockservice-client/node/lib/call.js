@@ -323,4 +323,5 @@ class Call {
     }
 }
 
-module.exports = { COUNT, Call };
+exports.COUNT = COUNT;
+exports.Call = Call;

@@ -200,4 +200,6 @@ class Cell {
     }
 }
 
-module.exports = { BRIEF_MS, Cell, pathOf };
+exports.BRIEF_MS = BRIEF_MS;
+exports.Cell = Cell;
+exports.pathOf = pathOf;

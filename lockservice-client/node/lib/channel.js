@@ -179,4 +179,7 @@ class Channel {
     }
 }
 
-module.exports = { Channel, IDLE_MS, isKeepAlive, suitsChannel };
+exports.Channel = Channel;
+exports.IDLE_MS = IDLE_MS;
+exports.isKeepAlive = isKeepAlive;
+exports.suitsChannel = suitsChannel;

@@ -193,4 +193,4 @@ class Channels {
     }
 }
 
-module.exports = { Channels };
+exports.Channels = Channels;

@@ -185,4 +185,4 @@ class Client {
     }
 }
 
-module.exports = { Client };
+exports.Client = Client;

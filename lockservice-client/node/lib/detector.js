@@ -188,4 +188,5 @@ class FailureDetector {
     }
 }
 
-module.exports = { FailureDetector, LATE_MS };
+exports.FailureDetector = FailureDetector;
+exports.LATE_MS = LATE_MS;

@@ -134,4 +134,4 @@ class Directory {
     }
 }
 
-module.exports = { Directory };
+exports.Directory = Directory;

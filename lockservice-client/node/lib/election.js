@@ -106,4 +106,4 @@ class Candidacy {
     }
 }
 
-module.exports = { Candidacy };
+exports.Candidacy = Candidacy;

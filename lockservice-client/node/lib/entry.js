@@ -102,4 +102,5 @@ class Entry {
     }
 }
 
-module.exports = { Entry, statusOf };
+exports.Entry = Entry;
+exports.statusOf = statusOf;

@@ -43,4 +43,10 @@ function advised(error, code, advice) {
     return new LockServiceError(code, `${String(problem.detail).replace(/; [^;]*$/, '')}; ${advice}`, { problem });
 }
 
-module.exports = { LockServiceError, OutcomeUnknownError, advised, closed, hasCode, unavailable, withoutEffect };
+exports.LockServiceError = LockServiceError;
+exports.OutcomeUnknownError = OutcomeUnknownError;
+exports.advised = advised;
+exports.closed = closed;
+exports.hasCode = hasCode;
+exports.unavailable = unavailable;
+exports.withoutEffect = withoutEffect;

@@ -4,4 +4,6 @@
 const { Client } = require('./client.js');
 const { LockServiceError, OutcomeUnknownError } = require('./errors.js');
 
-module.exports = { Client, LockServiceError, OutcomeUnknownError };
+exports.Client = Client;
+exports.LockServiceError = LockServiceError;
+exports.OutcomeUnknownError = OutcomeUnknownError;

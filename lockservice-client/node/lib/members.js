@@ -93,4 +93,4 @@ class Members {
     }
 }
 
-module.exports = { Members };
+exports.Members = Members;

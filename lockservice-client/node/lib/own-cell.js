@@ -100,4 +100,4 @@ class OwnCell {
     }
 }
 
-module.exports = { OwnCell };
+exports.OwnCell = OwnCell;

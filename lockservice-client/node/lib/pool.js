@@ -78,4 +78,4 @@ class Pool {
     }
 }
 
-module.exports = { Pool };
+exports.Pool = Pool;

@@ -159,4 +159,4 @@ class Registration {
     }
 }
 
-module.exports = { Registration };
+exports.Registration = Registration;

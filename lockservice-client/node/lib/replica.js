@@ -114,4 +114,5 @@ class Replica {
     }
 }
 
-module.exports = { CELL_ID, Replica };
+exports.CELL_ID = CELL_ID;
+exports.Replica = Replica;

@@ -263,4 +263,4 @@ class Session {
     }
 }
 
-module.exports = { Session };
+exports.Session = Session;

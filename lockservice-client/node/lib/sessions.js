@@ -140,4 +140,5 @@ class Sessions {
     }
 }
 
-module.exports = { CLOSED, Sessions };
+exports.CLOSED = CLOSED;
+exports.Sessions = Sessions;

@@ -137,4 +137,4 @@ class Settings {
     }
 }
 
-module.exports = { Settings };
+exports.Settings = Settings;

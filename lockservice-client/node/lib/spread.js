@@ -47,4 +47,4 @@ class Spreader {
     }
 }
 
-module.exports = { Spreader };
+exports.Spreader = Spreader;

@@ -35,4 +35,4 @@ class Starts {
     }
 }
 
-module.exports = { Starts };
+exports.Starts = Starts;

@@ -82,4 +82,6 @@ class Frames {
     }
 }
 
-module.exports = { Frames, LARGEST_MESSAGE, upgrade };
+exports.Frames = Frames;
+exports.LARGEST_MESSAGE = LARGEST_MESSAGE;
+exports.upgrade = upgrade;

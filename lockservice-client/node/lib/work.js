@@ -148,4 +148,7 @@ class Work {
     }
 }
 
-module.exports = { STEPPED_DOWN, Work, enclosingWork, lockOf };
+exports.STEPPED_DOWN = STEPPED_DOWN;
+exports.Work = Work;
+exports.enclosingWork = enclosingWork;
+exports.lockOf = lockOf;
