@@ -33,6 +33,10 @@ final class CoreArchitectureTest {
     @ArchTest
     static final ArchRule TEXT_KNOWS_NOTHING = only("text");
 
+    /** Only the server and lockctl use this package. The other rules keep it out of the replica. */
+    @ArchTest
+    static final ArchRule SIGNALS_KNOW_NOTHING = only("signal");
+
     @ArchTest
     static final ArchRule SETTINGS_KNOW_NOTHING = only("settings");
 

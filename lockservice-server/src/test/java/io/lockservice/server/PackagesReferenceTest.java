@@ -30,7 +30,7 @@ final class PackagesReferenceTest {
                 new Layer("The state machine", "cell"),
                 new Layer("Consensus", "paxos|bootstrap|transfer|digest|log"),
                 new Layer("Requests and replies", "api|request|share|tolerance"),
-                new Layer("Basics of the core", "check|credentials|settings|text|wire"));
+                new Layer("Basics of the core", "check|credentials|settings|signal|text|wire"));
     }
 
     @Test
@@ -58,7 +58,7 @@ final class PackagesReferenceTest {
                 new Layer("Recipes", "election|coordination|registry|threadlock|shard|fencing"),
                 new Layer("Locks and files", "lock|node|txn|watch|history"),
                 new Layer("Client and sessions", "|engine|calls|time|internal"),
-                new Layer("Transport and basics", "transport|protocol|credentials|observe|json|internal\\.log"));
+                new Layer("Transport and basics", "transport|protocol|credentials|observe|internal\\.log"));
     }
 
     /** The layers are given from the top down. */

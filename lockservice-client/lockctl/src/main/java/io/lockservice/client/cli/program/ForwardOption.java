@@ -2,6 +2,7 @@ package io.lockservice.client.cli.program;
 
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
+import io.lockservice.signal.SignalHandlers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +40,7 @@ public final class ForwardOption {
                     NAME + " needs " + Signals.SHELL + ", which this system lacks; send the signal to the command");
         }
         for (String name : names) {
-            Signals.handle(name, number -> {
+            SignalHandlers.handle(name, number -> {
                 GuardedProgram program = current.get();
                 try {
                     if (program != null) {

@@ -1,11 +1,9 @@
 package io.lockservice.client.cli.program;
 
+import io.lockservice.signal.SignalHandlers;
 import java.io.IOException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
-import java.util.function.IntConsumer;
 
-/** Handles signals. This uses reflection because the compiler warns of {@code sun.misc.Signal}, which is Java's only API for them. */
+/** The numbers of signals, and how to send one. */
 final class Signals {
     static final int NONE = 0;
     static final int HUP = 1;
@@ -19,30 +17,6 @@ final class Signals {
     static final String SHELL = "/bin/sh";
 
     private Signals() {}
-
-    /** From now on, gives the signal's number to {@code action}. A signal that this process ignores stays ignored. */
-    static void handle(String name, IntConsumer action) {
-        try {
-            Class<?> signalType = Class.forName("sun.misc.Signal");
-            Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
-            Method handle = signalType.getMethod("handle", signalType, handlerType);
-            Object ignored = handlerType.getField("SIG_IGN").get(null);
-            Object signal = signalType.getConstructor(String.class).newInstance(name);
-            int number = (int) signalType.getMethod("getNumber").invoke(signal);
-            Object handler = Proxy.newProxyInstance(
-                    Signals.class.getClassLoader(), new Class<?>[] {handlerType}, (proxy, method, arguments) -> {
-                        action.accept(number);
-                        return null;
-                    });
-            if (ignored.equals(handle.invoke(null, signal, handler))) {
-                // The caller wants it ignored, also by the command.
-                handle.invoke(null, signal, ignored);
-            }
-        } catch (ReflectiveOperationException unavailable) {
-            System.getLogger(Signals.class.getName())
-                    .log(System.Logger.Level.DEBUG, "this system lacks the signal " + name, unavailable);
-        }
-    }
 
     /** Sends a signal through a shell, because Java sends only TERM and KILL. Does nothing if the process has ended. */
     static void send(String name, ProcessHandle process) throws IOException {
@@ -59,17 +33,10 @@ final class Signals {
     /** Ends this process with INT. Returns if that is impossible, as for the first process of a container, or without a shell. */
     static void dieOfInterrupt() {
         try {
-            Class<?> signalType = Class.forName("sun.misc.Signal");
-            Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
-            signalType
-                    .getMethod("handle", signalType, handlerType)
-                    .invoke(
-                            null,
-                            signalType.getConstructor(String.class).newInstance("INT"),
-                            handlerType.getField("SIG_DFL").get(null));
+            SignalHandlers.restoreDefault("INT");
             // Java raises only signals that have a handler.
             send("INT", ProcessHandle.current());
-        } catch (ReflectiveOperationException | IOException unavailable) {
+        } catch (IOException unavailable) {
             System.getLogger(Signals.class.getName())
                     .log(System.Logger.Level.DEBUG, "this process cannot signal itself", unavailable);
         }

@@ -2,6 +2,7 @@ package io.lockservice.client.cli.program;
 
 import io.lockservice.client.Loop;
 import io.lockservice.client.cli.shell.Durations;
+import io.lockservice.signal.SignalHandlers;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -63,7 +64,7 @@ final class Stop {
             return mustHurry() || processes.haveEnded();
         };
         if (!await(Math.min(startMs + ONE_REQUEST_MS, lastCallMs), isOver) && StopSignal.RECEIVED.isDone()) {
-            Signals.handle("INT", number -> isUrged = true);
+            SignalHandlers.handle("INT", number -> isUrged = true);
         }
         if (startMs + QUIET_MS < lastCallMs && !await(startMs + QUIET_MS, isOver)) {
             String note = "waiting up to " + Durations.text(margins.stopMs()) + " for the command to stop";

@@ -1,5 +1,6 @@
 package io.lockservice.client.cli.program;
 
+import io.lockservice.signal.SignalHandlers;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,10 +49,9 @@ public final class StopSignal {
      * to stop, and its lock would stay until the lease ends.
      */
     public static void includeFatalSignals() {
-        FATAL.forEach(name -> Signals.handle(name, number -> System.exit(Signals.STATUS_BASE + number)));
-        // Java 17 crashes at a USR2 from outside. It must not stop this process either, because Flight Recorder sends
-        // it all the time.
-        Signals.handle("USR2", number -> {});
+        FATAL.forEach(name -> SignalHandlers.handle(name, number -> System.exit(Signals.STATUS_BASE + number)));
+        // USR2 must not stop this process, because Flight Recorder sends it all the time.
+        SignalHandlers.handle("USR2", number -> {});
     }
 
     /** Lets Ctrl-C kill the process after all actions. If it exited with a status, bash would go on with its script or loop. */
@@ -63,7 +63,7 @@ public final class StopSignal {
             }
         };
         Runtime.getRuntime().addShutdownHook(new Thread(die, "interrupt"));
-        Signals.handle("INT", number -> {
+        SignalHandlers.handle("INT", number -> {
             wasInterrupted = true;
             System.exit(Signals.STATUS_BASE + number);
         });
