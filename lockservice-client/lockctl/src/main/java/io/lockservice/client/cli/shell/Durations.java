@@ -2,7 +2,6 @@ package io.lockservice.client.cli.shell;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
@@ -14,50 +13,53 @@ public final class Durations {
     private static final long SECONDS_PER_HOUR = 3_600;
     private static final int WHOLE_SECONDS_FROM = 10;
 
-    private static final Pattern TIME = Pattern.compile("([0-9.+-]+) *(ms|s|m|min|h|d)?");
-    private static final Map<String, Double> UNITS =
-            Map.of("ms", 0.001, "s", 1.0, "m", 60.0, "min", 60.0, "h", 3_600.0, "d", 86_400.0);
-
-    private static final Pattern PART = Pattern.compile(
-            "(\\d{1,9}(?:\\.\\d+)?) ?(ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)(?![a-z]) ?");
+    private static final String NUMBER = "(?:\\d+\\.?\\d*|\\.\\d+)";
+    private static final Pattern PART =
+            Pattern.compile("(" + NUMBER + ") *(ms|s|secs?|seconds?|m|mins?|minutes?|h|hours?|d|days?)(?![a-z]) *");
 
     private Durations() {}
 
-    /**
-     * Parses a duration such as {@code 10}, {@code 0.5}, {@code 10s} or {@code 5m} into seconds. Without a unit, the
-     * number means seconds.
-     */
+    /** Parses the value of an option into seconds. It is a duration as for {@link #withUnitsMs}, or a plain number of seconds. */
     public static double seconds(String text) {
-        Matcher time = TIME.matcher(text.strip());
-        try {
-            if (time.matches()) {
-                String unit = time.group(2);
-                return Double.parseDouble(time.group(1)) * (unit == null ? 1 : UNITS.getOrDefault(unit, 1.0));
-            }
-        } catch (NumberFormatException notOne) {
-            // Reported below.
+        String value = text.strip();
+        if (value.matches("[+-]?" + NUMBER)) {
+            return Double.parseDouble(value);
         }
-        throw new TypeConversionException("'" + text
-                + "' is not a duration; write seconds, such as 0.5 or 10, or use a unit: 500ms, 10s, 5m, 1h");
+        long ms = withUnitsMs(value);
+        if (ms < 0) {
+            throw new TypeConversionException("'" + text
+                    + "' is not a duration; write seconds, such as 0.5 or 10, or use units: 500ms, 10s, 5m, 1h30m");
+        }
+        return ms / MS_PER_SECOND;
     }
 
     /** Parses a duration in which each number has a unit, such as {@code 1h30m} or {@code 2 days}. Returns -1 for any other text. */
     public static long withUnitsMs(String text) {
-        if (text.isEmpty() || !PART.matcher(text).replaceAll("").isEmpty()) {
-            return -1;
-        }
-        double seconds = PART.matcher(text)
-                .results()
-                .mapToDouble(part -> seconds(part.group(1)
-                        + (part.group(2).equals("ms") ? "ms" : part.group(2).substring(0, 1))))
-                .sum();
-        return Math.round(seconds * MS_PER_SECOND);
+        Matcher part = PART.matcher(text);
+        double ms = 0;
+        do {
+            if (!part.lookingAt()) {
+                return -1;
+            }
+            ms += Double.parseDouble(part.group(1)) * unitMs(part.group(2));
+            part.region(part.end(), text.length());
+        } while (part.regionStart() < text.length());
+        return Math.round(ms);
+    }
+
+    private static long unitMs(String unit) {
+        return switch (unit.charAt(0)) {
+            case 'd' -> 86_400_000;
+            case 'h' -> 3_600_000;
+            case 'm' -> unit.equals("ms") ? 1 : 60_000;
+            default -> 1_000;
+        };
     }
 
     /** Formats a duration without rounding, in the largest unit that fits: {@code 30d}, {@code 90m}. */
     public static String exact(long ms) {
         for (String unit : List.of("d", "h", "m", "s")) {
-            long unitMs = withUnitsMs("1" + unit);
+            long unitMs = unitMs(unit);
             if (ms % unitMs == 0) {
                 return ms / unitMs + unit;
             }
