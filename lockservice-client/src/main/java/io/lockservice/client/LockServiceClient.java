@@ -8,7 +8,6 @@ import io.lockservice.client.engine.Failover;
 import io.lockservice.client.engine.Settings;
 import io.lockservice.client.internal.ClientClosedException;
 import io.lockservice.client.internal.Closing;
-import io.lockservice.client.internal.DaemonThreads;
 import io.lockservice.client.internal.HostLookups;
 import io.lockservice.client.internal.RefusedFences;
 import io.lockservice.client.internal.Retries;
@@ -215,7 +214,9 @@ public final class LockServiceClient implements AutoCloseable {
                 options.settings().operationTimeoutMs());
         Transport byName = options.channel() ? new ChannelTransport(vertx, loop, settings, http) : http;
         HostLookups hosts = new HostLookups(
-                InetAddress::getAllByName, work -> DaemonThreads.start("lockservice-lookup", work), () -> {});
+                InetAddress::getAllByName,
+                work -> Thread.ofPlatform().name("lockservice-lookup").daemon().start(work),
+                () -> {});
         return new DnsFallbackTransport(loop, byName, http, hosts);
     }
 

@@ -129,11 +129,8 @@ public interface Loop {
      * @hidden
      */
     default ExecutorService newThread(String name) {
-        return Executors.newSingleThreadExecutor(work -> {
-            Thread made = new Thread(work, name);
-            made.setDaemon(true);
-            return made;
-        });
+        return Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().name(name).daemon().factory());
     }
 
     /**

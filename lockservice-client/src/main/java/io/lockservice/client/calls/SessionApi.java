@@ -55,7 +55,7 @@ public final class SessionApi {
             implements Page {
         /** One reply with the lists of all pages. */
         public static Detail joined(List<Detail> pages) {
-            ObjectNode all = pages.get(0).json().deepCopy();
+            ObjectNode all = pages.getFirst().json().deepCopy();
             all.remove("next");
             for (Detail page : pages.subList(1, pages.size())) {
                 for (String list : List.of("locks", "waiting", "ephemerals", "handles")) {

@@ -119,7 +119,7 @@ public final class PermitRequest extends PendingLock {
         return slotRequest.result().transform(result -> {
             if (result.result() instanceof WaitResult.Granted granted && !hasEnded) {
                 lockRequests.remove(slotRequest);
-                deliverPermit(granted.locks().get(0));
+                deliverPermit(granted.locks().getFirst());
                 return Future.succeededFuture(true);
             }
             sessionSemaphore().unclaim(slot);

@@ -174,7 +174,7 @@ final class PermitRounds {
     private void failed(PermitRequest request, Throwable failure) {
         if (request.hasZeroWait() || !retries.isRetryable(failure)) {
             request.fail(failure);
-        } else if (request.equals(arrived.get(0))) {
+        } else if (request.equals(arrived.getFirst())) {
             // One line is enough for all requests.
             retries.report(LOG, "still waiting for a permit of " + nodes.name(), failure, fruitless + 1);
         }

@@ -84,7 +84,7 @@ record SemaphoreNodes(String name, int permits) {
         Set<String> unavailable = new HashSet<>();
         taken.forEach((slot, holders) -> {
             SessionSemaphore holder =
-                    holders.isEmpty() ? null : bySession.get(holders.get(0).session());
+                    holders.isEmpty() ? null : bySession.get(holders.getFirst().session());
             if (holder == null || holder.claims(slot)) {
                 unavailable.add(slot);
             }

@@ -291,7 +291,7 @@ public final class Attempts {
             end.run();
         } else if (ending == null) {
             ending = end;
-            after(Math.max(detector.overdueMs(open.get(0)), failover.connectMs()), end);
+            after(Math.max(detector.overdueMs(open.getFirst()), failover.connectMs()), end);
         }
     }
 
@@ -386,8 +386,8 @@ public final class Attempts {
         long lateMs = detector.lateMs(attempt);
         long overdueMs = resent == null ? detector.overdueMs(attempt) : detector.repeatMs(attempt, open.size());
         // The longer an operation has waited while others were served, the less a short silence means.
-        boolean isSilent =
-                delayMs >= lateMs && silenceMs >= Math.max(lateMs, open.get(0).delayMs() / 2);
+        boolean isSilent = delayMs >= lateMs
+                && silenceMs >= Math.max(lateMs, open.getFirst().delayMs() / 2);
         if (leftMs() <= 0 || (resent == null && delayMs >= overdueMs)) {
             timedOut();
         } else if (delayMs >= overdueMs && silenceMs < delayMs && detector.admitsRepeat(attempt)) {
@@ -420,7 +420,7 @@ public final class Attempts {
     private void timedOut() {
         // An earlier failure tells the caller more.
         if (lastFailure == null && !open.isEmpty()) {
-            Attempt last = open.get(open.size() - 1);
+            Attempt last = open.getLast();
             long ms = TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - last.sentNanos);
             lastFailure = new TimeoutException(last.address + " did not respond within " + ms + " ms");
         }

@@ -29,7 +29,7 @@ final class Endpoints {
         this.loop = loop;
         this.addresses = new CopyOnWriteArrayList<>(seeds);
         this.seeds = seeds.size();
-        this.current = seeds.get(0);
+        this.current = seeds.getFirst();
     }
 
     int size() {
@@ -96,7 +96,7 @@ final class Endpoints {
     void keepOnly(Set<Address> members) {
         addresses.subList(seeds, addresses.size()).retainAll(members);
         failing.keySet().retainAll(addresses);
-        current = knows(current) ? current : addresses.get(addresses.size() - 1);
+        current = knows(current) ? current : addresses.getLast();
     }
 
     /** Calls begin at this address from now on. */

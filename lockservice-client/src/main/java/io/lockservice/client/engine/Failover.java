@@ -276,7 +276,7 @@ public final class Failover {
         }
         // A replica without a leader must report that before it is asked again, and before the attempt times out.
         long serverMs = Math.min(timeoutMs, cellMs) * 3 / 4;
-        sent.put("Lockservice-Timeout-Ms", Long.toString(Math.max(1, Math.min(MAX_SERVER_WAIT_MS, serverMs))));
+        sent.put("Lockservice-Timeout-Ms", Long.toString(Math.clamp(serverMs, 1, MAX_SERVER_WAIT_MS)));
         return new Call(address, lane, operation.method(), operation.path(), sent, operation.body(), timeoutMs, push);
     }
 

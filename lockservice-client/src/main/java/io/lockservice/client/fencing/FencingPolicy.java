@@ -98,7 +98,7 @@ public final class FencingPolicy {
             return Optional.of(ProblemDetails.badHeader("the request has " + count + " header " + HEADER
                     + "; send one, with the sequencer of your lock " + lock));
         }
-        Optional<Sequencer> sequencer = Sequencer.parse(headers.get(0));
+        Optional<Sequencer> sequencer = Sequencer.parse(headers.getFirst());
         if (sequencer.isEmpty()) {
             return Optional.of(ProblemDetails.badHeader("this is not a sequencer; send it as the cell gave it"));
         }

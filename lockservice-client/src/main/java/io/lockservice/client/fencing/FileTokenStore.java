@@ -16,8 +16,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -47,9 +45,6 @@ public final class FileTokenStore implements TokenStore, Closeable {
     private final Map<String, Long> tokens = new TreeMap<>();
 
     private final AtomicBoolean isReservedForGuard = new AtomicBoolean();
-
-    /** Guards the tokens and the file. It is not a monitor, because a virtual thread that blocks in a monitor pins its carrier thread. */
-    private final Lock accessLock = new ReentrantLock();
 
     private FileTokenStore(Path file, FileChannel lockFile) {
         this.file = file;
@@ -113,30 +108,20 @@ public final class FileTokenStore implements TokenStore, Closeable {
     }
 
     @Override
-    public Map<String, Long> load() {
-        accessLock.lock();
-        try {
-            return Map.copyOf(tokens);
-        } finally {
-            accessLock.unlock();
-        }
+    public synchronized Map<String, Long> load() {
+        return Map.copyOf(tokens);
     }
 
     @Override
-    public void save(String resource, long token) throws IOException {
-        accessLock.lock();
-        try {
-            if (!lockFile.isOpen()) {
-                throw new IOException("the store of " + file + " is closed");
-            }
-            Map<String, Long> all = new TreeMap<>(tokens);
-            all.merge(resource, token, Math::max);
-            // Update the map only after a successful write. If the write fails, the TokenGuard refuses the current
-            // request, and retries the save on the next request.
-            tokens.putAll(runUninterruptibly(() -> writeTokens(all)));
-        } finally {
-            accessLock.unlock();
+    public synchronized void save(String resource, long token) throws IOException {
+        if (!lockFile.isOpen()) {
+            throw new IOException("the store of " + file + " is closed");
         }
+        Map<String, Long> all = new TreeMap<>(tokens);
+        all.merge(resource, token, Math::max);
+        // Update the map only after a successful write. If the write fails, the TokenGuard refuses the current
+        // request, and retries the save on the next request.
+        tokens.putAll(runUninterruptibly(() -> writeTokens(all)));
     }
 
     /**
@@ -183,15 +168,10 @@ public final class FileTokenStore implements TokenStore, Closeable {
 
     /** Closes the store, so that the file can be opened again. Later saves fail. */
     @Override
-    public void close() throws IOException {
-        accessLock.lock();
-        try {
-            if (lockFile.isOpen()) {
-                lockFile.close();
-                System.clearProperty(OPEN_FILE_PROPERTY_PREFIX + file);
-            }
-        } finally {
-            accessLock.unlock();
+    public synchronized void close() throws IOException {
+        if (lockFile.isOpen()) {
+            lockFile.close();
+            System.clearProperty(OPEN_FILE_PROPERTY_PREFIX + file);
         }
     }
 

@@ -63,7 +63,7 @@ public final class JdkSequencerFilter extends Filter {
         if (localRefusal.isPresent()) {
             return localRefusal;
         }
-        Optional<ProblemDetails> cellRefusal = await(policy.checkWithCell(headers.get(0)));
+        Optional<ProblemDetails> cellRefusal = await(policy.checkWithCell(headers.getFirst()));
         return cellRefusal.isPresent()
                 ? cellRefusal
                 : policy.checkWithGuard(lock, sequencer(exchange).orElseThrow());

@@ -50,7 +50,7 @@ public final class VertxSequencerFilter implements Handler<HttpServerRequest> {
             return;
         }
         request.pause();
-        policy.checkWithCell(headers.get(0))
+        policy.checkWithCell(headers.getFirst())
                 .compose(cellRefusal -> cellRefusal.isPresent()
                         ? Future.succeededFuture(cellRefusal)
                         : checkWithGuard(lock, sequencer(request).orElseThrow()))

@@ -55,18 +55,20 @@ public final class Closing {
         this.workEndNanos = loop.nanoTime();
         this.keeper = isDaemon
                 ? new ThreadPoolExecutor(
-                        0, 1, KEEPER_IDLE_MS, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), Closing::keeper)
+                        0,
+                        1,
+                        KEEPER_IDLE_MS,
+                        TimeUnit.MILLISECONDS,
+                        new LinkedBlockingQueue<>(),
+                        Thread.ofPlatform()
+                                .name("lockservice-closing")
+                                .daemon(false)
+                                .factory())
                 : wait -> {};
     }
 
     /** Marks the closer of an election, which a framework may run before the others. */
     public interface OfElection extends Supplier<Future<Void>> {}
-
-    private static Thread keeper(Runnable waits) {
-        Thread made = new Thread(waits, "lockservice-closing");
-        made.setDaemon(false);
-        return made;
-    }
 
     /** Notes the thread that has begun to close the client. */
     public void clientIsClosedBy(Thread thread) {

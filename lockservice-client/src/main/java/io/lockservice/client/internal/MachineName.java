@@ -21,7 +21,7 @@ public final class MachineName {
             name = asHeader(
                     System.getenv().getOrDefault("COMPUTERNAME", System.getenv().getOrDefault("HOSTNAME", "")));
             if (name.isEmpty()) {
-                DaemonThreads.start("lockservice-host-name", MachineName::lookUp);
+                Thread.ofPlatform().name("lockservice-host-name").daemon().start(MachineName::lookUp);
             }
         }
     }

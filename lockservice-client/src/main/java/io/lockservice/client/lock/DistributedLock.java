@@ -115,14 +115,15 @@ public final class DistributedLock {
     }
 
     private Future<HeldLocks> toLocks(WaitResult result) {
-        if (result instanceof WaitResult.Granted granted) {
-            Map<String, HeldLock> held = new TreeMap<>();
-            granted.locks().forEach(each -> held.put(each.name(), each));
-            return Future.succeededFuture(new HeldLocks(this, held));
-        }
-        Throwable failure = result.toLock().cause();
-        return Future.failedFuture(
-                result instanceof WaitResult.Busy busy ? Problems.namingLock(busy.name(), failure) : failure);
+        return switch (result) {
+            case WaitResult.Granted granted -> {
+                Map<String, HeldLock> held = new TreeMap<>();
+                granted.locks().forEach(each -> held.put(each.name(), each));
+                yield Future.succeededFuture(new HeldLocks(this, held));
+            }
+            case WaitResult.Busy busy -> Future.failedFuture(Problems.namingLock(busy.name(), busy.refusal()));
+            case WaitResult.Queued _, WaitResult.NoResponse _ -> result.toLock().mapEmpty();
+        };
     }
 
     /**

@@ -58,7 +58,7 @@ public final class LockWait {
         public static Wanted all(List<String> names, LockOptions options, LongUnaryOperator stopMarginMs) {
             BiFunction<Session, @Nullable Duration, PendingLock> request = (session, left) -> new MultiLockRequest(
                     DistributedLock.of(session), names, left == null ? options : options.waitAtMost(left));
-            return new Wanted(names.get(0), request, stopMarginMs, null);
+            return new Wanted(names.getFirst(), request, stopMarginMs, null);
         }
 
         /** Tells {@code setbacks} of an error that the wait outlasts. Returns false if nobody listens. */
@@ -161,17 +161,18 @@ public final class LockWait {
 
     private void ended(WaitResult ended) {
         request = null;
-        if (ended instanceof WaitResult.Granted granted) {
-            boolean isUsable = granted.locks().stream().allMatch(lock -> !lock.hasEnded() && hasTime(lock.session()));
-            if (!isUsable || !result.tryComplete(granted)) {
-                Future.join(granted.locks().stream().map(HeldLock::release).toList())
-                        .onComplete(ignored -> ask());
+        switch (ended) {
+            case WaitResult.Granted granted -> {
+                boolean isUsable =
+                        granted.locks().stream().allMatch(lock -> !lock.hasEnded() && hasTime(lock.session()));
+                if (!isUsable || !result.tryComplete(granted)) {
+                    Future.join(granted.locks().stream().map(HeldLock::release).toList())
+                            .onComplete(ignored -> ask());
+                }
             }
-        } else if (ended instanceof WaitResult.NoResponse) {
             // The limit has passed, so this request does not wait in the cell. It runs until checkForOutage gives up.
-            ask();
-        } else {
-            result.tryComplete(ended);
+            case WaitResult.NoResponse _ -> ask();
+            case WaitResult.Busy _, WaitResult.Queued _ -> result.tryComplete(ended);
         }
     }
 

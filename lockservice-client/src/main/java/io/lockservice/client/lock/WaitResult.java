@@ -38,12 +38,11 @@ public sealed interface WaitResult {
 
     /** Returns the result as the public methods of the full client report it. They throw for all results but a grant. */
     default Future<HeldLock> toLock() {
-        if (this instanceof Granted granted) {
-            return Future.succeededFuture(granted.locks().get(0));
-        } else if (this instanceof Busy busy) {
-            return Future.failedFuture(busy.refusal());
-        }
-        String detail = this instanceof Queued queued ? queued.detail() : ((NoResponse) this).detail();
-        return Future.failedFuture(new LockHeldException(detail, List.of(), 0));
+        return switch (this) {
+            case Granted granted -> Future.succeededFuture(granted.locks().getFirst());
+            case Busy busy -> Future.failedFuture(busy.refusal());
+            case Queued queued -> Future.failedFuture(new LockHeldException(queued.detail(), List.of(), 0));
+            case NoResponse silence -> Future.failedFuture(new LockHeldException(silence.detail(), List.of(), 0));
+        };
     }
 }

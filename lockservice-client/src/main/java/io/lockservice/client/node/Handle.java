@@ -299,12 +299,11 @@ public final class Handle {
 
     /** Fails if the node was deleted and another one was created under its name. */
     private Seen requireSameInstance(Seen seen) {
-        long instance = stat.instance();
-        if (seen instanceof Seen.Node node) {
-            instance = node.stat().instance();
-        } else if (seen instanceof Seen.Listing listing) {
-            instance = listing.directory().stat().instance();
-        }
+        long instance = switch (seen) {
+            case Seen.Node node -> node.stat().instance();
+            case Seen.Listing listing -> listing.directory().stat().instance();
+            case Seen.Absent _ -> stat.instance();
+        };
         if (instance != stat.instance()) {
             throw new LockServiceException(
                     ProblemCode.NO_SUCH_NODE.label(),

@@ -7,7 +7,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceException;
 import org.jspecify.annotations.Nullable;
 
-/** A cache entry: the result of a read. The name stays, because the nested records are public in released jars. */
+/** A cache entry: the result of a read. */
 sealed interface Seen {
     /** The part of a node that is read. */
     enum Part {

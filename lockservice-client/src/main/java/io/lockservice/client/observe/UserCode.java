@@ -15,11 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class UserCode {
     private static final System.Logger LOG = PlainLog.of(UserCode.class);
 
-    /**
-     * How many nested calls of users' code the thread is in. The entry is never removed, because creating it for each call is
-     * expensive. It is a plain Integer, so it does not keep the client's class loader alive.
-     */
-    private static final ThreadLocal<Integer> DEPTH = ThreadLocal.withInitial(() -> 0);
+    /** Bound while the thread runs users' code. */
+    private static final ScopedValue<Code> RUNNING = ScopedValue.newInstance();
 
     private UserCode() {}
 
@@ -65,18 +62,15 @@ public final class UserCode {
     }
 
     private static void called(Code code) throws Throwable {
-        int depth = DEPTH.get();
-        DEPTH.set(depth + 1);
-        try {
+        ScopedValue.where(RUNNING, code).call(() -> {
             code.run();
-        } finally {
-            DEPTH.set(depth);
-        }
+            return true;
+        });
     }
 
     /** Whether this thread is running users' code. Then it must not wait for anything that waits until that code returns. */
     public static boolean isCaller() {
-        return DEPTH.get() > 0;
+        return RUNNING.isBound();
     }
 
     /**

@@ -309,7 +309,7 @@ public final class NameRegistry implements AutoCloseable {
 
     private void resolveAloneOrAsBatch(List<String> batch, List<String> allNames) {
         if (batch.size() == 1 && allNames.size() == 1) {
-            String name = batch.get(0);
+            String name = batch.getFirst();
             trackResolution(name, new Service(this, client, name).start());
         } else if (!batch.isEmpty()) {
             resolveBatch(batch);

@@ -55,7 +55,7 @@ final class ClientHold implements Hold, Resource {
         this.calls = calls;
         this.name = name;
         this.all = all;
-        this.lock = all.get(all.size() - 1);
+        this.lock = all.getLast();
         this.session = lock.session();
         this.marginNanos = TimeUnit.MILLISECONDS.toNanos(Lease.stopMarginMs(session.leaseMs()));
         this.kind = kind;

@@ -15,7 +15,7 @@ final class LeaderThread {
     /** How long calls ignore the interrupt of a stop that the callback has not seen. A loop of calls has no other way to stop. */
     private static final long IGNORED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final ThreadLocal<BooleanSupplier> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<BooleanSupplier> IGNORES_INTERRUPT = ScopedValue.newInstance();
 
     final Campaign.Term term;
     private final Loop loop;
@@ -32,8 +32,7 @@ final class LeaderThread {
 
     /** Whether a read or a write of the calling thread continues despite an interrupt. A stop must not cancel a leader's last writes. */
     static boolean ignoresInterrupt() {
-        BooleanSupplier current = CURRENT.get();
-        return current != null && current.getAsBoolean();
+        return IGNORES_INTERRUPT.isBound() && IGNORES_INTERRUPT.get().getAsBoolean();
     }
 
     private boolean ignoresInterruptIn(HoldPhase phase) {
@@ -49,14 +48,13 @@ final class LeaderThread {
     /** Runs the callback on the calling thread. */
     void run(ClientHold hold, LeaderWork<?> callback) {
         belongsTo(Thread.currentThread());
-        CURRENT.set(() -> ignoresInterruptIn(hold.phase()));
-        Future<Void> result = UserCode.future(() -> {
-            if (hold.isActive()) {
-                callback.lead(hold);
-            }
-            return Future.succeededFuture();
-        });
-        CURRENT.remove();
+        Future<Void> result = ScopedValue.where(IGNORES_INTERRUPT, () -> ignoresInterruptIn(hold.phase()))
+                .call(() -> UserCode.future(() -> {
+                    if (hold.isActive()) {
+                        callback.lead(hold);
+                    }
+                    return Future.succeededFuture();
+                }));
         belongsTo(null);
         loop.execute(() -> ended.handle(result));
     }

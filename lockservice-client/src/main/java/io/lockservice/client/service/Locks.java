@@ -64,7 +64,7 @@ record Locks(Calls calls, SessionKeeper sessions) {
         return names.stream()
                 .filter(each -> inCell.apply(calls.fullName(each)).equals(inCell.apply(absolute)))
                 .findFirst()
-                .orElse(names.get(0));
+                .orElse(names.getFirst());
     }
 
     Pending<Optional<Leader>> leader(String name) {

@@ -190,7 +190,7 @@ final class TimedHold {
     }
 
     private static Future<Opened> open(LockServiceClient client, String owner, Duration atMost) {
-        long leaseMs = Math.max(MIN_LEASE_MS, Math.min(MAX_LEASE_MS, TimeUnit.MILLISECONDS.convert(atMost)));
+        long leaseMs = Math.clamp(TimeUnit.MILLISECONDS.convert(atMost), MIN_LEASE_MS, MAX_LEASE_MS);
         long sentNanos = client.loop().nanoTime();
         return client.call(SessionApi.openSession(owner, leaseMs, Map.of(), false, ""))
                 .future()

@@ -314,7 +314,7 @@ public final class ThreadLock implements Lock {
         }
         // Name this thread in the request, so that the cell can detect deadlocks between threads.
         LockOptions options = LockOptions.exclusive()
-                .withActor("thread-" + Thread.currentThread().getId());
+                .withActor("thread-" + Thread.currentThread().threadId());
         Claim claim = new Claim(locks, name, options, limit);
         BlockingCall<HeldLock> call = BlockingCall.begin(locks.loop(), claim::begin);
         @Nullable HeldLock lock = null;

@@ -140,8 +140,7 @@ public final class VertxLoop implements Loop, ChannelLoop {
     }
 
     private Thread daemon(Runnable work) {
-        Thread made = new Thread(work, "lockservice-offload");
-        made.setDaemon(true);
+        Thread made = Thread.ofPlatform().name("lockservice-offload").daemon().unstarted(work);
         offloadThreads.add(made);
         return made;
     }

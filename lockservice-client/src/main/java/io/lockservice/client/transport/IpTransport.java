@@ -19,7 +19,7 @@ public interface IpTransport {
     /** Those IP addresses of a name that have the family of the first. The other family leads to the same machines. */
     static List<InetAddress> ofSeparateMachines(List<InetAddress> ips) {
         return ips.stream()
-                .filter(each -> each.getAddress().length == ips.get(0).getAddress().length)
+                .filter(each -> each.getAddress().length == ips.getFirst().getAddress().length)
                 .distinct()
                 .toList();
     }

@@ -351,7 +351,7 @@ final class Feed {
         Gap ended = gap == null
                 ? null
                 : new Gap(
-                        events.isEmpty() ? position : events.get(0).revision() - 1,
+                        events.isEmpty() ? position : events.getFirst().revision() - 1,
                         gap.isOtherCell(),
                         gap.refusal(),
                         cellId);

@@ -47,7 +47,7 @@ class ChangesTest {
 
     private String lastPath() {
         List<Call> calls = fixture.network.calls();
-        return calls.get(calls.size() - 1).path();
+        return calls.getLast().path();
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import org.junit.jupiter.api.Test;
 
@@ -36,14 +35,15 @@ class WaitingOnWorkersTest extends CellTest {
         result(vertx.close());
     }
 
-    /** Like a virtual thread of Vert.x, this thread has a context, but Vert.x did not create it. */
+    /** A virtual thread of Vert.x has a context, but is not a {@code VertxThread}. */
     @Test
-    void aThreadWithAVertxContextDoesNotBlockItself() {
+    void aVirtualThreadOfVertxDoesNotBlockItself() {
         LockServiceClient client = client();
         Promise<Boolean> returned = Promise.promise();
         Future<Void> never = Promise.<Void>promise().future();
-        new Thread(() -> ((ContextInternal) worker).dispatch(ignored -> returned.complete(client.awaitClosed(never))))
-                .start();
+        ((VertxInternal) vertx)
+                .createVirtualThreadContext()
+                .runOnContext(_ -> returned.complete(client.awaitClosed(never)));
         assertTrue(result(returned.future()));
         result(vertx.close());
     }

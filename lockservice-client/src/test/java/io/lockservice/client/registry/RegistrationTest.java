@@ -130,7 +130,7 @@ class RegistrationTest {
         fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(15_000);
         assertEquals(2, owners().size());
-        assertEquals("registered", told.get(told.size() - 1));
+        assertEquals("registered", told.getLast());
     }
 
     @Test

@@ -123,7 +123,7 @@ class ServiceTest {
         Service web = fixture.now(registry.resolve("web"));
         fixture.time.advanceMs(POLL_MS * 3 / 4);
         List<Call> polls = fixture.network.calls(HttpMethod.GET, "/v1/services");
-        fixture.network.replica(polls.get(polls.size() - 1).address().toString(), failure);
+        fixture.network.replica(polls.getLast().address().toString(), failure);
         for (int ms = 0; ms < 2 * POLL_MS; ms += 10) {
             fixture.time.advanceMs(10);
             assertTrue(web.ageMs() <= POLL_MS + 1_000, "age: " + web.ageMs());

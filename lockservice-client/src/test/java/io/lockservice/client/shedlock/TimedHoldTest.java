@@ -67,7 +67,7 @@ class TimedHoldTest {
         fixture.time.advanceMs(3_000);
         assertTrue(released.succeeded());
         List<Call> calls = fixture.network.calls(HttpMethod.DELETE, "/v1/sessions");
-        String last = calls.get(calls.size() - 1).path();
+        String last = calls.getLast().path();
         assertTrue(last.matches(".*afterMs=5[4-7]\\d\\d\\d"), last);
     }
 

@@ -19,7 +19,7 @@ final class Trace extends Handler {
     private final List<String> lines = new ArrayList<>();
     private final Set<String> marks = new TreeSet<>();
     private final Set<String> allowedErrors = new TreeSet<>();
-    private final long threadId = Thread.currentThread().getId();
+    private final long threadId = Thread.currentThread().threadId();
     private @Nullable AssertionError violation;
     private boolean isTrial;
     private boolean isMet;

@@ -140,7 +140,7 @@ final class LateTokenTest {
         Future<HeldLock> waiting = locks.acquireAsync(NAME, LockOptions.exclusive());
         fixture.time.advanceMs(1_000);
         List<Call> polls = fixture.network.calls(HttpMethod.PUT, "/v1/locks" + NAME);
-        String key = polls.get(polls.size() - 1).headers().get("Idempotency-Key");
+        String key = polls.getLast().headers().get("Idempotency-Key");
         refuse(
                 call -> Objects.equals(key, call.headers().get("Idempotency-Key")),
                 ScriptedNetwork.refusal(409, "lock-held"));

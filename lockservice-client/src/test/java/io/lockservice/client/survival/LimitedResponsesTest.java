@@ -135,7 +135,7 @@ class LimitedResponsesTest {
                         URI.create(ingress.url() + "/v1/events?name=/ls/local/stream"))
                 .header("Accept", "text/event-stream");
         if (!ids.isEmpty()) {
-            request.header("Last-Event-ID", ids.get(ids.size() - 1));
+            request.header("Last-Event-ID", ids.getLast());
         }
         HttpResponse<InputStream> answer = BROWSER.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
         assertEquals(200, answer.statusCode());

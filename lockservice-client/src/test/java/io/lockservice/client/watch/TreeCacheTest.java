@@ -60,7 +60,7 @@ class TreeCacheTest {
 
     private List<String> lastChanges() {
         world.time.advanceMs(100);
-        return updates.get(updates.size() - 1).changes().stream()
+        return updates.getLast().changes().stream()
                 .map(change -> (change.before() == null ? "+" : change.after() == null ? "-" : "")
                         + change.name().substring(APP.length()))
                 .toList();

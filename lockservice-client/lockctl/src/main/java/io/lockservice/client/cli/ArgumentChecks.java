@@ -24,7 +24,7 @@ final class ArgumentChecks implements IExecutionStrategy {
         return new RunLast().execute(parsed);
     }
 
-    /** Checks the words from a file of arguments. Picocli reads it in the default character set, which is ASCII for Java 17 under cron. */
+    /** Checks the words from a file of arguments. Picocli reads that file as UTF-8, and replaces bytes that are invalid. */
     private static void refuseLostCharacters(ParseResult parsed) {
         List<String> typed = parsed.originalArgs();
         for (String word : parsed.expandedArgs()) {
@@ -32,8 +32,7 @@ final class ArgumentChecks implements IExecutionStrategy {
             if (word.contains("\ufffd") && !typed.contains(word) && !typed.contains("@" + word)) {
                 throw new ParameterException(
                         parsed.commandSpec().commandLine(),
-                        "'" + word + "' in the file of arguments has lost characters;"
-                                + " write the file in UTF-8, and set the environment variable LC_ALL=C.UTF-8");
+                        "'" + word + "' in the file of arguments has lost characters;" + " write the file in UTF-8");
             }
         }
     }

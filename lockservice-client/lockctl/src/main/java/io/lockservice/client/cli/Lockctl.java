@@ -65,14 +65,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.IExecutionExceptionHandler;
-import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 
@@ -192,11 +189,10 @@ final class Lockctl {
             line.addSubcommand(new CompletionCommand(console));
         }
         offerStale(line, "");
-        Failures failures = new Failures();
         return line.setCaseInsensitiveEnumValuesAllowed(true)
                 // All options with a fraction are durations.
-                .registerConverter(double.class, new Converter<>(Durations::seconds))
-                .registerConverter(Double.class, new Converter<>(Durations::seconds))
+                .registerConverter(double.class, Durations::seconds)
+                .registerConverter(Double.class, Durations::seconds)
                 .registerConverter(int.class, number(Integer::valueOf))
                 .registerConverter(Integer.class, number(Integer::valueOf))
                 .registerConverter(long.class, number(Long::valueOf))
@@ -205,8 +201,8 @@ final class Lockctl {
                 .setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8))
                 .setColorScheme(CommandLine.Help.defaultColorScheme(console.colour() ? Ansi.ON : Ansi.OFF))
                 .setExecutionStrategy(new ArgumentChecks())
-                .setParameterExceptionHandler(failures)
-                .setExecutionExceptionHandler(failures);
+                .setParameterExceptionHandler(this::reportUsageError)
+                .setExecutionExceptionHandler((failure, failed, _) -> reportFailure(failure, failed));
     }
 
     private void offerStale(CommandLine parent, String prefix) {
@@ -280,56 +276,38 @@ final class Lockctl {
         };
     }
 
-    private static <T> Converter<T> number(Function<String, T> conversion) {
-        return new Converter<>(text -> {
+    private static <T> ITypeConverter<T> number(Function<String, T> conversion) {
+        return text -> {
             try {
                 return conversion.apply(text.strip());
             } catch (NumberFormatException notOne) {
                 throw new TypeConversionException("'" + text + "' is not a whole number such as 8080");
             }
-        });
+        };
     }
 
-    /**
-     * Converts the text of an option. This record and {@link Failures} must not become lambdas. Picocli's interfaces are
-     * compiled for Java 5, and Java 17 crashes when it writes class data for a lambda of such an interface.
-     */
-    private record Converter<T>(Function<String, T> conversion) implements ITypeConverter<T> {
-        @Override
-        public T convert(String text) {
-            return conversion.apply(text);
+    private int reportFailure(Exception failure, CommandLine failed) {
+        if (failure instanceof InterruptedException) {
+            return INTERRUPTED;
         }
+        boolean staleMayWork = ExitStatus.code(failure).equals(ProblemCode.NO_LEADER.label())
+                && failed.getCommandSpec().findOption(StaleOption.NAME) != null
+                && !(failed.getCommand() instanceof StatusCommand)
+                && !options.stale().isGiven();
+        return shell.failed(failure, staleMayWork ? ". Add --stale to read without a leader" : "");
     }
 
-    /** Reports what went wrong. */
-    private final class Failures implements IParameterExceptionHandler, IExecutionExceptionHandler {
-        @Override
-        public int handleExecutionException(Exception failure, CommandLine failed, ParseResult parsed) {
-            if (failure instanceof InterruptedException) {
-                return INTERRUPTED;
-            }
-            boolean staleMayWork = ExitStatus.code(failure).equals(ProblemCode.NO_LEADER.label())
-                    && failed.getCommandSpec().findOption(StaleOption.NAME) != null
-                    && !(failed.getCommand() instanceof StatusCommand)
-                    && !options.stale().isGiven();
-            return shell.failed(failure, staleMayWork ? ". Add --stale to read without a leader" : "");
-        }
-
-        @Override
-        public int handleParseException(ParameterException wrong, String[] given) {
-            String command = wrong.getCommandLine().getCommandSpec().qualifiedName();
-            String problem = Arrays.stream(given)
-                    .filter(argument -> DASH.matcher(argument).lookingAt())
-                    .findFirst()
-                    .map(argument -> "'" + argument + "' starts with a typographic dash; use a hyphen (-)")
-                    .or(() -> UnknownWords.in(wrong.getCommandLine()))
-                    .orElseGet(() -> String.valueOf(wrong.getMessage())
-                            .lines()
-                            .findFirst()
-                            .orElse(""));
-            console.note(problem + "; see `" + command + " --help`");
-            return ExitStatus.USAGE;
-        }
+    private int reportUsageError(ParameterException wrong, String[] given) {
+        String command = wrong.getCommandLine().getCommandSpec().qualifiedName();
+        String problem = Arrays.stream(given)
+                .filter(argument -> DASH.matcher(argument).lookingAt())
+                .findFirst()
+                .map(argument -> "'" + argument + "' starts with a typographic dash; use a hyphen (-)")
+                .or(() -> UnknownWords.in(wrong.getCommandLine()))
+                .orElseGet(() ->
+                        String.valueOf(wrong.getMessage()).lines().findFirst().orElse(""));
+        console.note(problem + "; see `" + command + " --help`");
+        return ExitStatus.USAGE;
     }
 
     /** Reads the version from the jar's manifest. Scripts take it from the second word of the line. */

@@ -34,7 +34,7 @@ final class UnknownWords {
         if (unmatched.isEmpty()) {
             return Optional.empty();
         }
-        String word = unmatched.get(0);
+        String word = unmatched.getFirst();
         if (word.startsWith("-")) {
             return Optional.of(option(word));
         } else if (command.getSubcommands().isEmpty()

@@ -173,7 +173,7 @@ class LockctlJarIT extends CellTest {
         process.getOutputStream().write('!');
         process.getOutputStream().close();
         List<String> shown = new ArrayList<>(entries(process));
-        assertEquals("[" + bytes + "][][\\c\n]!", shown.remove(shown.size() - 1));
+        assertEquals("[" + bytes + "][][\\c\n]!", shown.removeLast());
         assertEquals(Set.of("LC_ALL=" + locale, "a.b=" + bytes, "KEPT=" + bytes), usersVariables(shown));
     }
 

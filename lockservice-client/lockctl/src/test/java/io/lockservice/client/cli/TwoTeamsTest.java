@@ -173,7 +173,7 @@ class TwoTeamsTest {
                 assertEquals(200, a.status("GET", "/v1/files/ls/local/a/db/password", ""), order);
                 assertEquals(403, b.status("GET", "/v1/files/ls/local/a/db/password", ""), order);
                 assertEquals(403, b.status("PUT", "/v1/acls/ls/local/services/a-taken", "{}"), order);
-                assertEquals(checks.get(0), checks.get(checks.size() - 1), order);
+                assertEquals(checks.get(0), checks.getLast(), order);
             }
         }
     }

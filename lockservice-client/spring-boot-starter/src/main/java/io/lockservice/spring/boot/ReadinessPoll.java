@@ -94,9 +94,6 @@ final class ReadinessPoll {
     }
 
     private static Thread daemon(Runnable work) {
-        Thread thread = new Thread(work, "lockservice-readiness");
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
+        return Thread.ofPlatform().name("lockservice-readiness").daemon().start(work);
     }
 }

@@ -37,9 +37,11 @@ final class RefreshedSessions implements BeanPostProcessor {
                     .filter(each -> !each.equals(SESSION) && beans.isCurrentlyInCreation(each))
                     .toList();
             if (creating.size() == 1
-                    && "refresh".equals(beans.getBeanDefinition(creating.get(0)).getScope())) {
-                Optional.ofNullable(owned.remove(creating.get(0))).ifPresent(former -> former.forEach(Session::close));
-                injected.computeIfAbsent(creating.get(0), unused -> new CopyOnWriteArrayList<>())
+                    && "refresh"
+                            .equals(beans.getBeanDefinition(creating.getFirst()).getScope())) {
+                Optional.ofNullable(owned.remove(creating.getFirst()))
+                        .ifPresent(former -> former.forEach(Session::close));
+                injected.computeIfAbsent(creating.getFirst(), unused -> new CopyOnWriteArrayList<>())
                         .add(session);
             }
         } else {

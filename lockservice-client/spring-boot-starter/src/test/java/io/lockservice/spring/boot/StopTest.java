@@ -205,7 +205,6 @@ class StopTest {
     @ImportAutoConfiguration(TaskSchedulingAutoConfiguration.class)
     static final class Scheduling {}
 
-    /** Before Java 21 the property has no effect, and the scheduler is a pool. */
     @Test
     void aScheduledTaskOnAVirtualThreadEndsFirst() throws Exception {
         stopDuringScheduledWork(registrar -> {}, "spring.threads.virtual.enabled=true");

@@ -198,17 +198,12 @@ final class ClientChannel implements Wire.Listener {
             return;
         }
         try {
-            Incoming message = IncomingReader.read(utf8);
-            if (message instanceof Incoming.Reply reply) {
-                reply(reply, utf8.length);
-            } else if (message instanceof Incoming.Credit credit) {
-                credit(credit);
-            } else if (message instanceof Incoming.Hello hello) {
-                hello(hello);
-            } else if (message instanceof Incoming.Drain) {
-                owner.draining(this);
-            } else if (message instanceof Incoming.Problem problem) {
-                end("has a problem: " + problem.detail(), true);
+            switch (IncomingReader.read(utf8)) {
+                case Incoming.Reply reply -> reply(reply, utf8.length);
+                case Incoming.Credit credit -> credit(credit);
+                case Incoming.Hello hello -> hello(hello);
+                case Incoming.Drain _ -> owner.draining(this);
+                case Incoming.Problem problem -> end("has a problem: " + problem.detail(), true);
             }
         } catch (ProtocolException e) {
             garbled(String.valueOf(e.getMessage()));

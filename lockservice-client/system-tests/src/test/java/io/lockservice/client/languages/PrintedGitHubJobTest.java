@@ -172,7 +172,7 @@ class PrintedGitHubJobTest {
 
     /** Lets the deployment end once every token has expired with which the job can have taken the lock. */
     private void finishWithALaterToken() throws Exception {
-        String newest = issued.get(issued.size() - 1);
+        String newest = issued.getLast();
         until(
                 "the cell refuses the token",
                 () -> get("/v1/whoami", "--oauth2-bearer", newest).contains("expired"));
@@ -213,7 +213,7 @@ class PrintedGitHubJobTest {
         String file = runner.variable("LOCKSERVICE_BEARER_TOKEN_FILE");
         if (file != null) {
             String content = Files.readString(Path.of(file)).strip();
-            if (!content.equals(issued.get(issued.size() - 1))) {
+            if (!content.equals(issued.getLast())) {
                 wrongContents.add(content);
             }
         }

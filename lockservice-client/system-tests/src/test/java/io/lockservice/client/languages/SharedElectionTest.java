@@ -140,7 +140,7 @@ class SharedElectionTest {
     private Report newest() {
         until("somebody leads", () -> !leaderships().isEmpty());
         List<Report> all = leaderships();
-        return all.get(all.size() - 1);
+        return all.getLast();
     }
 
     private void awaitSuccessorOf(Driver leader) {

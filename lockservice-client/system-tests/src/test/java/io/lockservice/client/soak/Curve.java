@@ -39,7 +39,7 @@ record Curve(String owner, Resource resource, List<Sample> samples) {
     }
 
     long seconds() {
-        return samples.get(samples.size() - 1).second();
+        return samples.getLast().second();
     }
 
     /**

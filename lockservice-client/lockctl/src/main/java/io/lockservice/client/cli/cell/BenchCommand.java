@@ -115,7 +115,7 @@ public final class BenchCommand extends CellCommand {
             console().note(workload + ", " + clients + " clients, " + Durations.text(wholeMs));
         }
         while (!load.isOver()) {
-            TimeUnit.MILLISECONDS.sleep(Math.min(PROGRESS_MS, Math.max(1, load.leftMs())));
+            TimeUnit.MILLISECONDS.sleep(Math.clamp(load.leftMs(), 1, PROGRESS_MS));
             if (drawn) {
                 int filled = (int) (BAR * Math.min(wholeMs, wholeMs - load.leftMs()) / wholeMs);
                 console()

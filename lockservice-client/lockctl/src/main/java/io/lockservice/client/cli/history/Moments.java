@@ -104,7 +104,7 @@ public final class Moments {
                     (offsets.isEmpty() ? "was left out" : "came twice") + " when the clocks changed in " + zone
                             + "; add an offset such as " + zone.getRules().getOffset(local));
         }
-        return local.toInstant(offsets.get(0)).toEpochMilli();
+        return local.toInstant(offsets.getFirst()).toEpochMilli();
     }
 
     /** A time in UTC, and also in {@code zone} if that differs. */

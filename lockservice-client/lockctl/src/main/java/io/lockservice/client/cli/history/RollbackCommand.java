@@ -138,7 +138,7 @@ public final class RollbackCommand extends PastCommand {
             Raw<HistoryApi.Versions> page = cell.call(next);
             if (!page.value().versions().isEmpty()) {
                 return Moment.ofRevision(
-                        Math.max(0, page.value().versions().get(0).revision() - 1));
+                        Math.max(0, page.value().versions().getFirst().revision() - 1));
             }
             next = Pages.after(first, page);
         }

@@ -114,7 +114,7 @@ final class HoldOptions {
 
     LockOptions lock() {
         // Arguments may be secret, also if somebody has quoted the whole line or begun it with an assignment.
-        return lock(note == null ? command.get(0).split("[\\s=]", 2)[0] : note, lockDelaySeconds);
+        return lock(note == null ? command.getFirst().split("[\\s=]", 2)[0] : note, lockDelaySeconds);
     }
 
     static LockOptions lock(String text, double lockDelaySeconds) {

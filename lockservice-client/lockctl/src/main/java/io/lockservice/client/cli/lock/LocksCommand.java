@@ -64,7 +64,7 @@ public final class LocksCommand extends CellCommand {
             // Tokens grow with every grant, and are known even where the time is not.
             locks.sort(Comparator.comparingLong(lock -> lock.holders().isEmpty()
                     ? Long.MAX_VALUE
-                    : lock.holders().get(0).token()));
+                    : lock.holders().getFirst().token()));
         } else if (order == Order.QUEUE) {
             locks.sort(Comparator.comparingInt(lock -> -Objects.requireNonNullElse(
                     lock.waiterCount(), lock.waiters().size())));

@@ -4,7 +4,6 @@ import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.engine.Await;
-import io.lockservice.client.internal.DaemonThreads;
 import io.vertx.core.Future;
 import java.text.MessageFormat;
 import java.util.ResourceBundle;
@@ -24,7 +23,9 @@ final class Notes implements System.Logger {
     }
 
     synchronized void add(String text) {
-        printed = printed.thenRunAsync(() -> console.note(text), task -> DaemonThreads.start("note", task));
+        printed = printed.thenRunAsync(
+                () -> console.note(text),
+                task -> Thread.ofPlatform().name("note").daemon().start(task));
     }
 
     /** Waits a few seconds at most until all notes are printed. */

@@ -30,7 +30,7 @@ final class WriteOptions {
         if (sequencers.stream().distinct().count() > 1) {
             throw CommandFailure.usage("a write can have only one fence; give --sequencer once");
         }
-        String sequencer = sequencers.isEmpty() ? null : sequencers.get(0);
+        String sequencer = sequencers.isEmpty() ? null : sequencers.getFirst();
         return (ifMatch == null ? call : call.ifMatch(versions(ifMatch))).fencedBy(sequencer);
     }
 

@@ -55,7 +55,7 @@ public final class Launch {
             }
             return builder.start();
         } catch (IOException e) {
-            String problem = "cannot run " + command.get(0) + ": ";
+            String problem = "cannot run " + command.getFirst() + ": ";
             Matcher error = ERROR.matcher(String.valueOf(e.getMessage()));
             boolean isNamed = error.find();
             throw isNamed && error.group(1).equals(NO_SUCH_FILE)
@@ -91,7 +91,7 @@ public final class Launch {
     }
 
     private static List<String> decoded(List<String> command, Map<String, String> wanted, Set<String> lost) {
-        if (command.get(0).contains("=")) {
+        if (command.getFirst().contains("=")) {
             throw CommandFailure.notExecutable(
                     "cannot run a program with = in its name under the locale of this process;"
                             + " set the environment variable LC_ALL=C.UTF-8, or rename the program");

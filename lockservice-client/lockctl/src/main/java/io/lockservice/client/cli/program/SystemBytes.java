@@ -78,11 +78,7 @@ final class SystemBytes {
     /** Returns the text of which {@link ProcessBuilder} makes these bytes, or null if there is none. */
     static @Nullable String text(String bytes) {
         String text = decoded(bytes);
-        byte[] wanted = bytes.getBytes(ISO_8859_1);
-        // Java 17 encodes with the default charset, later versions with that of the locale.
-        boolean isKept = Arrays.equals(wanted, text.getBytes(LOCALE))
-                && Arrays.equals(wanted, text.getBytes(Charset.defaultCharset()));
-        return isKept ? text : null;
+        return Arrays.equals(bytes.getBytes(ISO_8859_1), text.getBytes(LOCALE)) ? text : null;
     }
 
     private static String decoded(String bytes) {

@@ -2,7 +2,6 @@ package io.lockservice.client.cli.registry;
 
 import io.lockservice.api.HealthyReply;
 import io.lockservice.client.cli.shell.CommandFailure;
-import io.lockservice.client.internal.DaemonThreads;
 import io.lockservice.credentials.Pem;
 import io.lockservice.credentials.TlsKeys;
 import java.io.BufferedInputStream;
@@ -108,7 +107,7 @@ final class HealthProbe {
     /** Returns what is wrong, or an empty string if the program is healthy. The time includes the lookup of the host. */
     String problem(long timeoutMs) throws InterruptedException {
         CompletableFuture<String> outcome = new CompletableFuture<>();
-        DaemonThreads.start("health attempt", () -> askAll(outcome));
+        Thread.ofPlatform().name("health attempt").daemon().start(() -> askAll(outcome));
         try {
             return outcome.get(timeoutMs, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
@@ -124,7 +123,11 @@ final class HealthProbe {
             List<CompletableFuture<String>> answers = new ArrayList<>();
             for (InetAddress address : InetAddress.getAllByName(host)) {
                 answers.add(CompletableFuture.supplyAsync(
-                        () -> ask(address, outcome), task -> DaemonThreads.start("health attempt", task)));
+                        () -> ask(address, outcome),
+                        task -> Thread.ofPlatform()
+                                .name("health attempt")
+                                .daemon()
+                                .start(task)));
             }
             List<String> problems = answers.stream()
                     .map(CompletableFuture::join)

@@ -16,7 +16,7 @@ final class PeriodicHealthCheck {
     private final int passes;
     private final int failures;
     private final Consumer<String> changed;
-    private final Thread thread = new Thread(this::run, "health");
+    private final Thread thread = Thread.ofPlatform().name("health").daemon().unstarted(this::run);
 
     /**
      * {@code changed} receives the reason when the program is unhealthy at first, becomes so, or stays so for another reason.
@@ -29,7 +29,6 @@ final class PeriodicHealthCheck {
         this.passes = options.passes();
         this.failures = options.failures();
         this.changed = changed;
-        thread.setDaemon(true);
     }
 
     void begin() {

@@ -47,7 +47,7 @@ final class StatusOption {
             throw CommandFailure.usage("--tag needs a value");
         }
         // The request selects the first tag, and the others are compared here.
-        return shell.await(read(shell, client, service, tags.isEmpty() ? "" : tags.get(0), label))
+        return shell.await(read(shell, client, service, tags.isEmpty() ? "" : tags.getFirst(), label))
                 .only(each -> each.tags().containsAll(tags));
     }
 

@@ -175,7 +175,7 @@ final class AllServices {
             if (names.size() > 1) {
                 return inBatches(names, 1, into);
             }
-            into.notes().add("leaving out the instances of " + names.get(0) + ": they do not fit into a response");
+            into.notes().add("leaving out the instances of " + names.getFirst() + ": they do not fit into a response");
             return Future.succeededFuture();
         });
     }

@@ -51,7 +51,7 @@ record Placeholder(Kind kind, String argument, List<String> tags, boolean isRaw)
     /** Throws an {@link IllegalArgumentException} that says what to write instead. */
     static Placeholder of(String text) {
         List<String> parts = List.of(TAGGED.matcher(text).matches() ? BEFORE_TAG.split(text, -1) : new String[] {text});
-        Matcher form = FORM.matcher(parts.get(0));
+        Matcher form = FORM.matcher(parts.getFirst());
         if (!form.matches()) {
             throw unknown(text);
         }

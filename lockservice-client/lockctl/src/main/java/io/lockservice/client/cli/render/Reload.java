@@ -43,7 +43,7 @@ record Reload(List<String> command, long timeoutMs, Margins margins, Loop loop, 
     }
 
     private CommandFailure failure(String what) {
-        return CommandFailure.refused("command-failed", command.get(0) + " " + what);
+        return CommandFailure.refused("command-failed", command.getFirst() + " " + what);
     }
 
     /** Has TERM sent at {@code endNanos}, and KILL after the grace period. */

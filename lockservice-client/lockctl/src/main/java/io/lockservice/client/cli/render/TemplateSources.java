@@ -6,7 +6,6 @@ import io.lockservice.client.cli.render.Placeholder.Kind;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.internal.DaemonThreads;
 import io.lockservice.client.internal.HostLookups;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Service;
@@ -38,7 +37,9 @@ final class TemplateSources {
     private final @Nullable AllServices all;
     private final Semaphore changes = new Semaphore(0);
     private final HostLookups hosts = new HostLookups(
-            InetAddress::getAllByName, task -> DaemonThreads.start("host names", task), changes::release);
+            InetAddress::getAllByName,
+            task -> Thread.ofPlatform().name("host names").daemon().start(task),
+            changes::release);
 
     TemplateSources(Shell shell, LockServiceClient client, FileTemplate template) {
         this.shell = shell;

@@ -288,7 +288,7 @@ final class TemplateValues implements Mustache.CustomContext {
             List<InetAddress> found = snapshot.addresses().apply(instance.address());
             return found.isEmpty()
                     ? missing("no IP address of " + instance.address() + " is known")
-                    : HostPort.of(found.get(0).getHostAddress(), instance.port());
+                    : HostPort.of(found.getFirst().getHostAddress(), instance.port());
         }
     }
 }

@@ -1,7 +1,6 @@
 package io.lockservice.client.cli.shell;
 
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.internal.DaemonThreads;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,8 +29,10 @@ final class RefusalNotes {
             long nowNanos = client.loop().nanoTime();
             if (nowNanos - quietFromNanos >= 0) {
                 // Standard error may be a full pipe, and the loop must go on renewing the lease.
-                DaemonThreads.start(
-                        "refusal", () -> console.note("trying again" + ExitStatus.withOwnCredentials(because)));
+                Thread.ofPlatform()
+                        .name("refusal")
+                        .daemon()
+                        .start(() -> console.note("trying again" + ExitStatus.withOwnCredentials(because)));
             }
             quietFromNanos = nowNanos + QUIET_NANOS;
         }

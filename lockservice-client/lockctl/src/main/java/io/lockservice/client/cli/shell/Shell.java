@@ -13,7 +13,6 @@ import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.calls.Page;
 import io.lockservice.client.calls.Pages;
 import io.lockservice.client.calls.Raw;
-import io.lockservice.client.internal.DaemonThreads;
 import io.lockservice.client.transport.Address;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -168,7 +167,7 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
                 .execute(() -> client.loop().after(options.timeoutMs(), () -> {
                     if (options.hasTimeout() && client.retries().connection().wasAccepted()) {
                         // Standard error may be a full pipe.
-                        DaemonThreads.start("timeout", () -> console.note(note));
+                        Thread.ofPlatform().name("timeout").daemon().start(() -> console.note(note));
                     }
                 }));
     }

@@ -21,9 +21,10 @@ public final class StandardInput {
      * Returns standard input. If a shell has closed it with {@code <&-}, the JVM reuses its file descriptor for a file of its
      * own. Reading that file would store the wrong bytes or crash the JVM, so this method then returns a closed stream.
      */
+    @SuppressWarnings("SystemConsoleNull") // Java 25 has a console only if input and output are a terminal.
     public static InputStream open() {
         if (!isClosed()) {
-            return hasTerminal() ? new Typed(System.in) : System.in;
+            return System.console() != null ? new Typed(System.in) : System.in;
         }
         InputStream closed = InputStream.nullInputStream();
         try {
@@ -32,18 +33,6 @@ public final class StandardInput {
             throw new UncheckedIOException(never);
         }
         return closed;
-    }
-
-    /** Whether input and output are a terminal. Java 22 to 24 have a console also if they are not. */
-    @SuppressWarnings("SystemConsoleNull")
-    private static boolean hasTerminal() {
-        Object console = System.console();
-        try {
-            return console != null
-                    && (boolean) java.io.Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException beforeJava22) {
-            return true;
-        }
     }
 
     /** Whether standard input was closed when this process started. */

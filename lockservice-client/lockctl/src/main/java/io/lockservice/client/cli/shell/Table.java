@@ -28,7 +28,8 @@ public final class Table {
 
     /** Prints the table. An empty one still prints its titles, which show what it would list. */
     public void print() {
-        int[] widths = IntStream.range(0, rows.get(0).size()).map(this::width).toArray();
+        int[] widths =
+                IntStream.range(0, rows.getFirst().size()).map(this::width).toArray();
         for (int r = 0; r < rows.size(); r++) {
             StringBuilder line = new StringBuilder();
             for (int c = 0; c < rows.get(r).size(); c++) {

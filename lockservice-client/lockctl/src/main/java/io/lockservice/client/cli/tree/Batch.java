@@ -57,7 +57,7 @@ final class Batch {
     static List<Batch> of(List<Part> parts, long maxBodyBytes) {
         List<Batch> batches = new ArrayList<>();
         for (Part part : parts) {
-            if (batches.isEmpty() || !batches.get(batches.size() - 1).add(part, maxBodyBytes)) {
+            if (batches.isEmpty() || !batches.getLast().add(part, maxBodyBytes)) {
                 Batch next = new Batch();
                 if (!next.add(part, maxBodyBytes)) {
                     next.parts.add(part);
@@ -126,7 +126,7 @@ final class Batch {
     long send(TreeCalls cell, LocalDirectory source) throws InterruptedException {
         try {
             if (isPlainWrite) {
-                return cell.call(plainWrite(parts.get(0), source).raw()).revision();
+                return cell.call(plainWrite(parts.getFirst(), source).raw()).revision();
             }
             TransactionResult result = cell.call(Transaction.when(
                             guarded.stream().map(Batch::guard).toList())

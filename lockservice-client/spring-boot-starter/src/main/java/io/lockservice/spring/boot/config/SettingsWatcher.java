@@ -46,9 +46,7 @@ final class SettingsWatcher implements SmartLifecycle {
     public void start() {
         Run started = new Run();
         run = started;
-        Thread thread = new Thread(started::follow, "lockservice-settings");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().name("lockservice-settings").daemon().start(started::follow);
     }
 
     @Override

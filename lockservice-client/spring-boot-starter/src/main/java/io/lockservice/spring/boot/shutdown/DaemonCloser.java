@@ -31,9 +31,7 @@ public final class DaemonCloser implements ApplicationListener<ContextClosedEven
     public void onApplicationEvent(ContextClosedEvent event) {
         Thread closer = Thread.currentThread();
         if (closer.isDaemon()) {
-            Thread keeper = new Thread(() -> await(closer), "lockservice-stop");
-            keeper.setDaemon(false);
-            keeper.start();
+            Thread.ofPlatform().name("lockservice-stop").daemon(false).start(() -> await(closer));
         }
     }
 
