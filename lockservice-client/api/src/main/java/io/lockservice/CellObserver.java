@@ -17,7 +17,7 @@ public interface CellObserver {
      * @return an action that runs when the call completes. The action receives the exception if the call failed, or null if it succeeded
      */
     default Consumer<@Nullable Throwable> started(String call, String name) {
-        return failure -> {};
+        return _ -> {};
     }
 
     /**

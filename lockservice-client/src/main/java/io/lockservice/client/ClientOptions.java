@@ -45,7 +45,7 @@ public final class ClientOptions {
     private boolean channel = true;
     private @Nullable String host;
     private String cellId = "";
-    private Consumer<String> cellChangeListener = warning -> {};
+    private Consumer<String> cellChangeListener = _ -> {};
     private Supplier<@Nullable String> traceparentSource = () -> null;
 
     private ClientOptions(List<Address> addresses) {

@@ -28,6 +28,7 @@ final class JsonBody {
         return Buffer.buffer(bytes.toByteArray());
     }
 
+    @SuppressWarnings("IfChainToSwitch") // A pattern switch is linked at its first use, which would slow lockctl down.
     private static void write(@Nullable Object value, JsonGenerator json) throws IOException {
         if (value instanceof JsonObject object) {
             json.writeStartObject();

@@ -166,7 +166,8 @@ public final class LockServiceClient implements AutoCloseable {
 
     /**
      * Creates a lightweight client for {@code lockctl}. It starts faster, because it uses plain sockets instead of a Vert.x event loop and
-     * WebSocket channels. It does not limit its connections.
+     * WebSocket channels: with Vert.x, a short command needs 20 to 40 % more CPU time, even with an AOT cache. It does not limit its
+     * connections.
      *
      * @hidden
      */
@@ -238,7 +239,7 @@ public final class LockServiceClient implements AutoCloseable {
                     .map(answered ->
                             startSession(sessionOptions, open.read(answered.response()), answered.firstSentNanos()));
             openingSessions.add(opening);
-            opening.onComplete(opened -> openingSessions.remove(opening));
+            opening.onComplete(_ -> openingSessions.remove(opening));
             return opening;
         });
     }
@@ -270,7 +271,7 @@ public final class LockServiceClient implements AutoCloseable {
      * @hidden
      */
     public Pending<Response> begin(Operation operation, @Nullable Consumer<Response> interim) {
-        return begin(operation, interim, attempts -> {});
+        return begin(operation, interim, _ -> {});
     }
 
     private Pending<Response> begin(
@@ -308,7 +309,7 @@ public final class LockServiceClient implements AutoCloseable {
      * @hidden
      */
     public <T> Pending<T> poll(ApiCall<T> call, Operation immediate) {
-        return begin(call.operation(), null, attempts -> attempts.resendAs(immediate, late -> {}))
+        return begin(call.operation(), null, attempts -> attempts.resendAs(immediate, _ -> {}))
                 .map(call::read);
     }
 
@@ -412,7 +413,7 @@ public final class LockServiceClient implements AutoCloseable {
      * top of the client) use this to store per-client state. Thread-safe.
      */
     public <T> T recipe(Class<T> type, Function<LockServiceClient, T> factory) {
-        return type.cast(recipes.computeIfAbsent(type, ignored -> factory.apply(this)));
+        return type.cast(recipes.computeIfAbsent(type, _ -> factory.apply(this)));
     }
 
     /** Adds an action to run when this client is closed, before its sessions are closed, so that a recipe can shut down cleanly. */
@@ -462,7 +463,7 @@ public final class LockServiceClient implements AutoCloseable {
         Promise<Void> callerPromise = Promise.promise();
         startShutdown().onComplete(result -> {
             try {
-                caller.runOnContext(ignored -> callerPromise.handle(result));
+                caller.runOnContext(_ -> callerPromise.handle(result));
             } catch (RejectedExecutionException vertxIsClosed) {
                 callerPromise.handle(result);
             }
@@ -495,7 +496,7 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     private Future<Void> closeGracefully() {
-        return Future.succeededFuture().compose(begun -> {
+        return Future.succeededFuture().compose(_ -> {
             closed = true;
             Future<?> first = Future.join(List.copyOf(closeHooks).stream()
                     .map(closer -> UserCode.future(closer::get))
@@ -513,15 +514,15 @@ public final class LockServiceClient implements AutoCloseable {
             }
             // Limit the wait for the close hooks: they depend on application code, which may stop late or never. Once
             // the leases have run out, the locks are free anyway.
-            Future<Void> sessionsClosed = loop.within(leftMs, first).transform(ignored -> closeSessions());
-            return Future.join(first, sessionsClosed).transform(ignored -> closeConnections());
+            Future<Void> sessionsClosed = loop.within(leftMs, first).transform(_ -> closeSessions());
+            return Future.join(first, sessionsClosed).transform(_ -> closeConnections());
         });
     }
 
     private Future<Void> closeSessions() {
         // Wait for the sessions that are still being opened, and close them too. Otherwise they would stay in the cell
         // until their leases end.
-        return Future.join(List.copyOf(openingSessions)).transform(ignored -> {
+        return Future.join(List.copyOf(openingSessions)).transform(_ -> {
             List.copyOf(sessions).forEach(Session::shutdown);
             return Future.join(List.copyOf(closingSessions)).mapEmpty();
         });
@@ -534,7 +535,7 @@ public final class LockServiceClient implements AutoCloseable {
             runningRenewal.stop();
         }
         failover.close();
-        return loop.endCalls().transform(ignored -> transport.close()).transform(ignored -> closeLoop());
+        return loop.endCalls().transform(_ -> transport.close()).transform(_ -> closeLoop());
     }
 
     private Future<Void> closeLoop() {
@@ -562,7 +563,7 @@ public final class LockServiceClient implements AutoCloseable {
      * @hidden
      */
     public void closeAfter(Supplier<Future<Void>> first) {
-        awaitEnd(closing.begin(() -> first.get().transform(ignored -> startShutdown())));
+        awaitEnd(closing.begin(() -> first.get().transform(_ -> startShutdown())));
     }
 
     private void awaitEnd(CompletableFuture<Void> end) {
@@ -591,7 +592,7 @@ public final class LockServiceClient implements AutoCloseable {
     /** Makes this client's shutdown wait for a session that is closing. {@code end} completes when the session is closed. */
     void trackClosingSession(Future<Void> end) {
         closingSessions.add(end);
-        end.onComplete(ignored -> closingSessions.remove(end));
+        end.onComplete(_ -> closingSessions.remove(end));
     }
 
     Failover failover() {

@@ -110,7 +110,7 @@ public interface Loop {
      * @hidden
      */
     default void handOver(Context caller, Runnable result) {
-        caller.runOnContext(ignored -> result.run());
+        caller.runOnContext(_ -> result.run());
     }
 
     /**
@@ -172,7 +172,7 @@ public interface Loop {
 
     private static <T> Future<T> start(Supplier<Future<T>> work) {
         // compose() turns anything that the work throws into a failed future.
-        return Future.succeededFuture().compose(ignored -> {
+        return Future.succeededFuture().compose(_ -> {
             try {
                 return work.get();
             } catch (LinkageError failure) {

@@ -79,7 +79,7 @@ public final class Pending<T> {
     public CompletableFuture<T> toCompletableFuture() {
         CompletableFuture<T> result = new CompletableFuture<>();
         future.onComplete(result::complete, result::completeExceptionally);
-        CompletableFuture<T> unused = result.whenComplete((value, failure) -> {
+        var _ = result.whenComplete((value, failure) -> {
             if (failure != null || !future.succeeded() || !Objects.equals(value, future.result())) {
                 cancelAndUndo.run();
             }

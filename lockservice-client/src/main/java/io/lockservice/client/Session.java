@@ -114,7 +114,7 @@ public final class Session {
         if (cacheLimits != null) {
             // Start tracking the session's writes now. The cache is created later, on first use, and needs to know
             // which writes are already in flight so that it does not cache their nodes.
-            guardWrites(recipe(OwnWrites.class, ignored -> new OwnWrites(cell)));
+            guardWrites(recipe(OwnWrites.class, _ -> new OwnWrites(cell)));
         }
         keepAlives.start();
         checkLease();
@@ -339,7 +339,7 @@ public final class Session {
      */
     public Future<Void> withinLease(Future<Void> release) {
         return loop.within(Math.max(remainingMs(), CLOSE_NOTIFY_TIMEOUT_MS), release)
-                .compose(waited -> release.isComplete()
+                .compose(_ -> release.isComplete()
                         ? release
                         : Future.failedFuture(new NoLeaderException(
                                 "unreachable",
@@ -360,7 +360,7 @@ public final class Session {
             client.trackClosingSession(closeResultWithinLease);
             Future<Void> ended = hasUnfinishedWork() ? warnOfUnfinishedWork() : sendCloseRequest();
             // Call the listeners only after the request to the cell, because a listener may hang or end the process.
-            loop.within(CLOSE_NOTIFY_TIMEOUT_MS, ended).onComplete(ignored -> {
+            loop.within(CLOSE_NOTIFY_TIMEOUT_MS, ended).onComplete(_ -> {
                 notifyEnded(cause);
                 ended.onComplete(done);
             });
@@ -460,7 +460,7 @@ public final class Session {
      * built on a session, such as semaphores) keep their per-session state here. Thread-safe.
      */
     public <T> T recipe(Class<T> type, Function<Session, T> factory) {
-        return type.cast(recipes.computeIfAbsent(type, ignored -> factory.apply(this)));
+        return type.cast(recipes.computeIfAbsent(type, _ -> factory.apply(this)));
     }
 
     @Override

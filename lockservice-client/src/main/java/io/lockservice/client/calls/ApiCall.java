@@ -24,7 +24,7 @@ public record ApiCall<T>(Operation operation, Function<Response, T> reader) {
 
     /** A call whose reply says only that it is done. */
     static ApiCall<Void> done(Operation operation) {
-        return new ApiCall<>(operation, response -> null);
+        return new ApiCall<>(operation, _ -> null);
     }
 
     /** Reads a successful reply. */

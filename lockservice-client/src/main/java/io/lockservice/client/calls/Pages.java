@@ -23,7 +23,7 @@ public final class Pages {
     public static <P extends Page, T> Pending<List<T>> all(
             Function<ApiCall<P>, Pending<P>> send, ApiCall<P> first, Function<P, List<T>> entries) {
         List<T> all = new ArrayList<>();
-        return each(send, first, page -> all.addAll(entries.apply(page))).map(last -> all);
+        return each(send, first, page -> all.addAll(entries.apply(page))).map(_ -> all);
     }
 
     /** The first {@code most} entries, from as few pages as have them. */
@@ -34,7 +34,7 @@ public final class Pages {
                     all.addAll(entries.apply(page));
                     return all.size() < most ? after(first, page) : null;
                 })
-                .map(last -> all.subList(0, Math.min(most, all.size())));
+                .map(_ -> all.subList(0, Math.min(most, all.size())));
     }
 
     /** Passes each page to {@code take}, which must not block, and ends the reading if it throws. The result is the last page. */

@@ -198,7 +198,7 @@ public final class DistributedDoubleBarrier {
                         .filter(each -> each.id().equals(id))
                         .findFirst()
                         .orElseThrow();
-                return nodes.keep(round, self).compose(ignored -> {
+                return nodes.keep(round, self).compose(_ -> {
                     instanceOfLockedRoundFile = round.instance();
                     return checkRound(ownLock);
                 });
@@ -214,8 +214,8 @@ public final class DistributedDoubleBarrier {
             return memberLock == null
                     ? Future.succeededFuture()
                     : memberLock.compose(
-                            ownLock -> ownLock.releaseAtLast().compose(ignored -> endAbandonedRound()),
-                            neverIn -> Future.succeededFuture());
+                            ownLock -> ownLock.releaseAtLast().compose(_ -> endAbandonedRound()),
+                            _ -> Future.succeededFuture());
         }
     }
 
@@ -231,7 +231,7 @@ public final class DistributedDoubleBarrier {
         @Override
         public Future<Boolean> isMet() {
             return lockReleased
-                    .compose(ignored -> nodes.state())
+                    .compose(_ -> nodes.state())
                     .compose(state -> state.round() == null || state.round().instance() != round
                             ? Future.succeededFuture(true)
                             : nodes.endIfLeft(state).map(state.members().isEmpty()));
@@ -239,7 +239,7 @@ public final class DistributedDoubleBarrier {
 
         @Override
         public Future<Void> undo() {
-            return lockReleased.compose(ignored -> endAbandonedRound());
+            return lockReleased.compose(_ -> endAbandonedRound());
         }
     }
 }

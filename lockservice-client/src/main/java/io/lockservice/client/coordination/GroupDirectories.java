@@ -30,8 +30,8 @@ final class GroupDirectories {
                                         .recover(why -> why instanceof SessionExpiredException
                                                 ? Future.succeededFuture()
                                                 : Future.failedFuture(why))
-                                        .compose(ignored -> createIn(session, directory, creation))
-                                        .onComplete(ignored -> {
+                                        .compose(_ -> createIn(session, directory, creation))
+                                        .onComplete(_ -> {
                                             if (!maker.equals(session)) {
                                                 maker.shutdown();
                                             }
@@ -60,7 +60,7 @@ final class GroupDirectories {
                 .recover(Outcomes.orIf(ProblemCode.NODE_EXISTS, null))
                 .recover(failure -> !isTop && Problems.isCode(failure, ProblemCode.NO_SUCH_NODE)
                         ? make(maker, directory.substring(0, directory.lastIndexOf('/')), false)
-                                .compose(ignored -> make(maker, directory, isOfGroup))
+                                .compose(_ -> make(maker, directory, isOfGroup))
                         : Future.failedFuture(failure));
     }
 }

@@ -83,7 +83,7 @@ public final class GroupMembership {
         return RecipeNodes.children(client, directory).compose(nodes -> {
             List<Future<Optional<Member>>> reads =
                     nodes.stream().map(node -> readMember(RecipeNodes.id(node))).toList();
-            return Future.all(reads).map(ignored -> {
+            return Future.all(reads).map(_ -> {
                 List<Member> members = new ArrayList<>();
                 reads.forEach(read -> read.result().ifPresent(members::add));
                 return members;

@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,7 @@ public final class MemberWatch implements AutoCloseable {
     private final Changes changes;
     private final Backoff backoff;
     private final Map<String, NodeApi.Node> reportedMembers = new LinkedHashMap<>();
-    private final Set<String> idsToCheck = new LinkedHashSet<>();
+    private final SequencedSet<String> idsToCheck = new LinkedHashSet<>();
     private final Supplier<Future<Void>> clientCloseHook = this::shutdown;
     private final long pollMs;
     private long lastListedAtNanos;
@@ -101,12 +101,12 @@ public final class MemberWatch implements AutoCloseable {
                     batch.names().forEach(name -> idsToCheck.add(name.substring(name.lastIndexOf('/') + 1)));
                     return listMembersIfNeeded();
                 })
-                .compose(ignored -> {
+                .compose(_ -> {
                     Promise<Void> compared = Promise.promise();
                     checkNextMember(compared);
                     return compared.future();
                 })
-                .onComplete((done, failure) -> loop.execute(() -> {
+                .onComplete((_, failure) -> loop.execute(() -> {
                     if (failure == null) {
                         failures = 0;
                         poll();
@@ -172,7 +172,7 @@ public final class MemberWatch implements AutoCloseable {
             compared.complete();
             return;
         }
-        String id = idsToCheck.iterator().next();
+        String id = idsToCheck.getFirst();
         group.readMemberNode(id)
                 .onComplete((found, failure) -> loop.execute(() -> {
                     if (failure != null) {

@@ -171,7 +171,7 @@ public final class PermitRequest extends PendingLock {
             requestLock(nodes.newTicket(session.client()), queueOptions).held().onFailure(this::fail);
         }
         if (!hasEnded) {
-            requestLock(nodes.queue(), queueOptions).held().onComplete(head -> awaitSlot(), this::fail);
+            requestLock(nodes.queue(), queueOptions).held().onComplete(_ -> awaitSlot(), this::fail);
         }
     }
 
@@ -210,7 +210,7 @@ public final class PermitRequest extends PendingLock {
         // Use a short timeout: the holders are needed only for the exception. The caller's wait time is already up, so
         // the request must fail promptly even if the cell does not respond.
         loop.within(HOLDERS_QUERY_TIMEOUT_MS, holders)
-                .onComplete(ignored -> end(
+                .onComplete(_ -> end(
                         holders.succeeded()
                                 ? busy(holders.result())
                                 : new WaitResult.NoResponse(

@@ -58,7 +58,7 @@ final class PermitRounds {
         private final Map<SemaphoreNodes, PermitRounds> all = new HashMap<>();
 
         static Map<SemaphoreNodes, PermitRounds> of(LockServiceClient client) {
-            return client.recipe(Running.class, ignored -> new Running()).all;
+            return client.recipe(Running.class, _ -> new Running()).all;
         }
     }
 
@@ -92,7 +92,7 @@ final class PermitRounds {
         batch.forEach(request -> sizes.computeIfAbsent(request.sessionSemaphore(), SessionSemaphore::keepSize));
         Future<View> view = view();
         Future.join(view, Future.join(List.copyOf(sizes.values())))
-                .transform(ignored -> {
+                .transform(_ -> {
                     for (PermitRequest request : batch) {
                         Future<?> size = Objects.requireNonNull(sizes.get(request.sessionSemaphore()));
                         if (size.failed() || view.failed()) {
@@ -105,7 +105,7 @@ final class PermitRounds {
                             .toList();
                     return view.succeeded() ? serve(ready, view.result()) : Future.succeededFuture();
                 })
-                .onComplete(ignored -> {
+                .onComplete(_ -> {
                     fruitless = batch.stream().allMatch(PermitRequest::isNotYetQueued) ? fruitless + 1 : 0;
                     if (!isDone()) {
                         loop.after(

@@ -108,7 +108,7 @@ record SemaphoreNodes(String name, int permits) {
                 LockApi.getLock(queue())
                         .map(lock -> lock.holders().size() + lock.waiters().size()));
         Future<Integer> further = count(client, NodeApi.getStat(tickets()).map(Stat::childCount));
-        return Future.all(queued, further).map(both -> queued.result() + further.result());
+        return Future.all(queued, further).map(_ -> queued.result() + further.result());
     }
 
     private static Future<Integer> count(LockServiceClient client, ApiCall<Integer> call) {

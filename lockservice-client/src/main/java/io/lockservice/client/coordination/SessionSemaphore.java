@@ -39,7 +39,7 @@ final class SessionSemaphore {
         private final Map<SemaphoreNodes, SessionSemaphore> all = new HashMap<>();
 
         static Map<SemaphoreNodes, SessionSemaphore> of(Session session) {
-            return session.recipe(InUse.class, ignored -> new InUse()).all;
+            return session.recipe(InUse.class, _ -> new InUse()).all;
         }
     }
 
@@ -50,8 +50,7 @@ final class SessionSemaphore {
 
     /** Counts one more user, which must call {@link #leave} once. {@code nodes} has the cell's real name. */
     static SessionSemaphore enter(Session session, SemaphoreNodes nodes) {
-        SessionSemaphore use =
-                InUse.of(session).computeIfAbsent(nodes, ignored -> new SessionSemaphore(session, nodes));
+        SessionSemaphore use = InUse.of(session).computeIfAbsent(nodes, _ -> new SessionSemaphore(session, nodes));
         use.users++;
         return use;
     }
@@ -64,13 +63,13 @@ final class SessionSemaphore {
         }
         Future<?> kept = sizeKept == null ? sizeLetGo : sizeKept;
         sizeKept = null;
-        Future<Void> letGo = kept.transform(ignored -> {
+        Future<Void> letGo = kept.transform(_ -> {
             boolean isKept = mayKeepSize;
             mayKeepSize = false;
             return isKept ? SharedEphemeralFile.letGo(session, nodes.size()) : Future.succeededFuture();
         });
         sizeLetGo = letGo;
-        return letGo.andThen(ignored -> {
+        return letGo.andThen(_ -> {
             if (users == 0 && letGo.equals(sizeLetGo)) {
                 InUse.of(session).remove(nodes, this);
             }
@@ -88,7 +87,7 @@ final class SessionSemaphore {
         return session.client()
                 .loop()
                 .within(retries.operationTimeoutMs(), kept)
-                .compose(ignored -> kept.isComplete()
+                .compose(_ -> kept.isComplete()
                         ? kept.mapEmpty()
                         : Future.failedFuture(new NoLeaderException(
                                 "unreachable",
@@ -104,7 +103,7 @@ final class SessionSemaphore {
     private Future<?> sizeKept() {
         if (sizeKept == null || sizeKept.failed()) {
             sizeKept = sizeLetGo
-                    .transform(ignored -> nodes.keepSize(session))
+                    .transform(_ -> nodes.keepSize(session))
                     .andThen(result -> mayKeepSize |= result.succeeded()
                             ? result.result() != SharedEphemeralFile.Outcome.NOTHING
                             : result.cause() instanceof LockServiceException failure && failure.outcomeUnknown());

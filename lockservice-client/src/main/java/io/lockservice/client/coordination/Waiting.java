@@ -164,7 +164,7 @@ public final class Waiting<T> {
 
     private void awaitChange() {
         changes.next(condition.pollMs())
-                .onComplete((batch, failure) -> loop.execute(() -> {
+                .onComplete((_, failure) -> loop.execute(() -> {
                     if (failure == null) {
                         checkCondition();
                     } else {
@@ -201,7 +201,7 @@ public final class Waiting<T> {
     }
 
     private void undo() {
-        condition.undo().onComplete((done, failure) -> {
+        condition.undo().onComplete((_, failure) -> {
             if (failure != null) {
                 LOG.log(
                         System.Logger.Level.DEBUG,

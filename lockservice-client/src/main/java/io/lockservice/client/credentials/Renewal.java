@@ -26,7 +26,7 @@ public final class Renewal {
 
     /** Begins to read the files. */
     public static Renewal begin(Vertx vertx, List<RenewedFiles<?>> files) {
-        Executor timer = task -> vertx.setTimer(INTERVAL_MS, ignored -> task.run());
+        Executor timer = task -> vertx.setTimer(INTERVAL_MS, _ -> task.run());
         return new Renewal(timer, task -> vertx.executeBlocking(Executors.callable(task), false), files).next();
     }
 

@@ -23,7 +23,7 @@ public final class RenewedFiles<T> {
         watched = new Watched<>(
                 () -> files.stream().map(RenewedFiles::read).toList(),
                 parser,
-                renewed -> {},
+                _ -> {},
                 problem -> System.getLogger(RenewedFiles.class.getName())
                         .log(
                                 System.Logger.Level.WARNING,

@@ -99,7 +99,7 @@ public final class Campaign {
     public Future<Void> begin() {
         counts.standing().incrementAndGet();
         isStanding = true;
-        done.future().onComplete(ended -> stopStanding());
+        done.future().onComplete(_ -> stopStanding());
         queue();
         return done.future();
     }

@@ -14,7 +14,6 @@ public record CandidateCounts(AtomicLong standing, AtomicLong leading, AtomicLon
     /** The counts of {@code client}; always the same object. */
     public static CandidateCounts of(LockServiceClient client) {
         return client.recipe(
-                CandidateCounts.class,
-                ignored -> new CandidateCounts(new AtomicLong(), new AtomicLong(), new AtomicLong()));
+                CandidateCounts.class, _ -> new CandidateCounts(new AtomicLong(), new AtomicLong(), new AtomicLong()));
     }
 }

@@ -97,7 +97,7 @@ public final class LeaderElection implements AutoCloseable {
      */
     public static LeaderElection candidate(
             LockServiceClient client, String name, Candidate candidate, ElectionOptions options) {
-        return createAndStart(client, null, name, candidate, leadership -> false, options);
+        return createAndStart(client, null, name, candidate, _ -> false, options);
     }
 
     /**
@@ -105,7 +105,7 @@ public final class LeaderElection implements AutoCloseable {
      * closes the session, the candidacy ends.
      */
     public static LeaderElection candidate(Session session, String name, Candidate candidate, ElectionOptions options) {
-        return createAndStart(session.client(), session, name, candidate, leadership -> false, options);
+        return createAndStart(session.client(), session, name, candidate, _ -> false, options);
     }
 
     /**
@@ -232,7 +232,7 @@ public final class LeaderElection implements AutoCloseable {
                 term,
                 () -> releaseLock(lock));
         runner = begun;
-        Future<Boolean> again = begun.over().transform(released -> {
+        Future<Boolean> again = begun.over().transform(_ -> {
             runner = null;
             Throwable failure = begun.failure();
             if (begun.hasExited()) {

@@ -111,10 +111,10 @@ final class LeadershipRunner {
         }
         Future<Void> stopped = term.usesThread() ? stopCandidate() : Future.succeededFuture();
         candidateStopped = stopped;
-        Future<Void> released = vacant().transform(ignored -> release.get());
-        Future.join(stopped, released).transform(ignored -> released).onComplete(over);
+        Future<Void> released = vacant().transform(_ -> release.get());
+        Future.join(stopped, released).transform(_ -> released).onComplete(over);
         // A candidate that takes longer than the lease to stop, or never stops, does not keep others from leading.
-        session.client().closing().allowWork(session.remainingMs(), stopped).onComplete(waited -> {
+        session.client().closing().allowWork(session.remainingMs(), stopped).onComplete(_ -> {
             if (!stopped.isComplete() && !session.isRenewed()) {
                 // The cell ends the session later than this client's clock does, and the work may need that time.
                 session.leaveToExpire();
@@ -128,8 +128,8 @@ final class LeadershipRunner {
         // The candidate may end the program's other threads first, and then close the client or choose an exit status.
         CompletableFuture<Void> returned = new CompletableFuture<>();
         session.client().closing().keepJvmUntil(returned);
-        Future<Void> stopped = term.end().andThen(ignored -> returned.complete(null));
-        loop.within(session.leaseMs(), stopped).onSuccess(waited -> {
+        Future<Void> stopped = term.end().andThen(_ -> returned.complete(null));
+        loop.within(session.leaseMs(), stopped).onSuccess(_ -> {
             if (!stopped.isComplete()) {
                 LOG.log(
                         System.Logger.Level.WARNING,

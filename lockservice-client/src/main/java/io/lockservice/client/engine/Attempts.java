@@ -88,7 +88,7 @@ public final class Attempts {
     /** What is sent if an attempt is late, or its replica is left. Null if the operation ends then. */
     private @Nullable Operation resent;
 
-    private Consumer<Failover.Answered> furtherAnswers = answered -> {};
+    private Consumer<Failover.Answered> furtherAnswers = _ -> {};
     private @Nullable Attempt latest;
     private int tried;
     private int rounds;
@@ -124,7 +124,7 @@ public final class Attempts {
         this.failover = failover;
         this.loop = failover.loop();
         this.interim = interim == null
-                ? reply -> {}
+                ? _ -> {}
                 : reply -> loop.answer(() -> {
                     if (!promise.future().failed()) {
                         interim.accept(reply);

@@ -202,18 +202,17 @@ public final class Failover {
     }
 
     private static ClientObserver.Outcome outcome(@Nullable Throwable failure) {
-        if (failure == null) {
-            return ClientObserver.Outcome.DONE;
-        } else if (failure instanceof OutcomeUnknownException) {
-            return ClientObserver.Outcome.UNKNOWN;
-        } else if (failure instanceof NoLeaderException && !(failure.getCause() instanceof ReplicaLeftException)) {
-            return ClientObserver.Outcome.NOT_DONE;
-        }
-        return failure instanceof LockServiceException
-                        && !(failure instanceof NoLeaderException)
-                        && !Problems.isCode(failure, Attempts.CLIENT_CLOSED)
-                ? ClientObserver.Outcome.REFUSED
-                : ClientObserver.Outcome.CANCELLED;
+        return switch (failure) {
+            case null -> ClientObserver.Outcome.DONE;
+            case OutcomeUnknownException _ -> ClientObserver.Outcome.UNKNOWN;
+            case NoLeaderException _ ->
+                failure.getCause() instanceof ReplicaLeftException
+                        ? ClientObserver.Outcome.CANCELLED
+                        : ClientObserver.Outcome.NOT_DONE;
+            case LockServiceException _
+            when !Problems.isCode(failure, Attempts.CLIENT_CLOSED) -> ClientObserver.Outcome.REFUSED;
+            default -> ClientObserver.Outcome.CANCELLED;
+        };
     }
 
     /** An idempotency key that no other operation of any client has. Thread-safe. */
@@ -247,7 +246,7 @@ public final class Failover {
         long timeoutMs = attemptMs + read.timing().waitMs();
         Future<Response> sent = transport.send(call(address, lane, read, read.headers(), timeoutMs, attemptMs, null));
         return loop.within(timeoutMs, sent)
-                .compose(over -> sent.isComplete() ? sent : Future.<Response>failedFuture(new TimeoutException()))
+                .compose(_ -> sent.isComplete() ? sent : Future.<Response>failedFuture(new TimeoutException()))
                 .compose(response -> {
                     LockServiceException otherCell = response.verdict(read.path()) == Verdict.NOT_THE_CELL
                             ? null

@@ -144,7 +144,7 @@ final class Members {
     private void poll() {
         Address address = endpoints.best(Set.of());
         long sentNanos = loop.elapsedNanos();
-        list(address, tag, WAIT_MS).onComplete((response, failure) -> {
+        list(address, tag, WAIT_MS).onComplete((response, _) -> {
             if (isOff) {
                 return;
             }
@@ -198,9 +198,9 @@ final class Members {
             followLeader();
             return;
         }
-        list(first, "", 0).onFailure(failure -> returnTo(preferred)).onSuccess(response -> {
+        list(first, "", 0).onFailure(_ -> returnTo(preferred)).onSuccess(_ -> {
             if (observers.contains(first) || !endpoints.current().equals(leader)) {
-                failover.leave(first, waiting -> false);
+                failover.leave(first, _ -> false);
                 followLeader();
             }
         });
@@ -216,7 +216,7 @@ final class Members {
         candidates.remove(from);
         Future<Address> next = Future.failedFuture("no other address");
         for (Address each : candidates) {
-            next = next.recover(failure -> list(each, "", 0).map(each));
+            next = next.recover(_ -> list(each, "", 0).map(each));
         }
         for (Address each : members) {
             next = next.recover(failure -> endpoints.knows(each)
@@ -224,7 +224,7 @@ final class Members {
                     : probe(each).map(each));
         }
         // The address may be a proxy.
-        return next.recover(failure -> {
+        return next.recover(_ -> {
                     failover.transport().reopen(from);
                     return list(from, "", 0).map(from);
                 })
@@ -309,12 +309,12 @@ final class Members {
         return send(address, call)
                 .expecting(response -> !isOff && verdict(response, call) == Verdict.DONE)
                 .expecting(response -> endpoints.knows(address) || (members.contains(address) && isThisCell(response)))
-                .onFailure(failure -> loop.after(PROBE_PAUSE_MS, () -> probed.remove(address)))
-                .onSuccess(response -> {
+                .onFailure(_ -> loop.after(PROBE_PAUSE_MS, () -> probed.remove(address)))
+                .onSuccess(_ -> {
                     probed.remove(address);
                     endpoints.add(address);
                     if (prefers(address)) {
-                        failover.leave(address, waiting -> false);
+                        failover.leave(address, _ -> false);
                     }
                 });
     }

@@ -28,8 +28,8 @@ public final class OwnWrites implements WriteGuard {
     private final List<WriteScope> underWay = new ArrayList<>();
     private final Map<Object, WriteScope> unsettled = new HashMap<>();
     private boolean tooMany;
-    private Function<String, @Nullable Name> handles = handle -> null;
-    private Consumer<WriteScope> drop = scope -> {};
+    private Function<String, @Nullable Name> handles = _ -> null;
+    private Consumer<WriteScope> drop = _ -> {};
 
     /** The writes of a session in {@code cell}. There is no cache yet. */
     public OwnWrites(String cell) {
@@ -51,7 +51,7 @@ public final class OwnWrites implements WriteGuard {
     public Consumer<@Nullable Throwable> sending(Operation operation) {
         WriteScope scope = WriteScope.of(operation, cell, handles);
         if (scope.isNothing()) {
-            return failure -> {};
+            return _ -> {};
         }
         underWay.add(scope);
         drop.accept(scope);

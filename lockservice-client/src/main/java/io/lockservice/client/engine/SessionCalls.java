@@ -116,7 +116,7 @@ public final class SessionCalls {
 
         private void send() {
             leave();
-            Consumer<@Nullable Throwable> outcome = guard == null ? failure -> {} : guard.sending(operation);
+            Consumer<@Nullable Throwable> outcome = guard == null ? _ -> {} : guard.sending(operation);
             Attempts started = spentKeys.start(operation, sent -> failover.start(sent, deadlineNanos, null));
             attempts = started;
             started.future().onComplete((answered, failure) -> {

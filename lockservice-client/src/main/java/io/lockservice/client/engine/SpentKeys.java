@@ -20,7 +20,7 @@ final class SpentKeys {
         }
         String earlier = keys.poll();
         Attempts started = sender.apply(earlier == null ? operation : operation.header(HEADER, earlier));
-        started.future().onComplete((answered, failure) -> {
+        started.future().onComplete((_, _) -> {
             String spent = started.spentKey();
             if (spent != null) {
                 keys.add(spent);

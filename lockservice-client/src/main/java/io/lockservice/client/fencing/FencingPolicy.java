@@ -68,7 +68,7 @@ public final class FencingPolicy {
 
     /** Requires this lock for all requests except GET, HEAD, OPTIONS and TRACE. */
     public static FencingPolicy forWrites(TokenGuard guard, String lock) {
-        return of(guard, (method, path) -> READ_METHODS.contains(method) ? null : lock);
+        return of(guard, (method, _) -> READ_METHODS.contains(method) ? null : lock);
     }
 
     /** Requires the lock that {@code locks} returns for the request. */

@@ -126,9 +126,7 @@ public final class TokenGuard {
             throw new IllegalArgumentException("a token must be above 0, not " + token);
         }
         LargestToken largestToken = largestTokens.get(resource);
-        return largestToken == null
-                ? largestTokens.computeIfAbsent(resource, ignored -> new LargestToken(0))
-                : largestToken;
+        return largestToken == null ? largestTokens.computeIfAbsent(resource, _ -> new LargestToken(0)) : largestToken;
     }
 
     private static void check(String resource, LargestToken largestToken, long token) {

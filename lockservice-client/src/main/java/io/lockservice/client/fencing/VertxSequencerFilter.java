@@ -54,7 +54,7 @@ public final class VertxSequencerFilter implements Handler<HttpServerRequest> {
                 .compose(cellRefusal -> cellRefusal.isPresent()
                         ? Future.succeededFuture(cellRefusal)
                         : checkWithGuard(lock, sequencer(request).orElseThrow()))
-                .onComplete((finalRefusal, failure) -> {
+                .onComplete((finalRefusal, _) -> {
                     if (finalRefusal == null) {
                         // Only a bug leads here. Refuse the request, so that it does not bypass the check.
                         request.response().setStatusCode(500).end();

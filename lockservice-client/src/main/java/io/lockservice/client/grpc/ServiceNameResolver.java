@@ -60,7 +60,7 @@ final class ServiceNameResolver extends NameResolver {
                 dns,
                 Objects.requireNonNullElse(args.getOffloadExecutor(), ForkJoinPool.commonPool()),
                 () -> context.execute(this::update));
-        this.changes = change -> fromLoop(this::update);
+        this.changes = _ -> fromLoop(this::update);
     }
 
     @Override

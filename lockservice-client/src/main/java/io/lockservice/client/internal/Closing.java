@@ -64,7 +64,7 @@ public final class Closing {
                                 .name("lockservice-closing")
                                 .daemon(false)
                                 .factory())
-                : wait -> {};
+                : _ -> {};
     }
 
     /** Marks the closer of an election, which a framework may run before the others. */
@@ -99,7 +99,7 @@ public final class Closing {
      */
     public Future<Void> orExit(Future<Void> work, BooleanSupplier isExiting, long stopMs) {
         Promise<Void> over = Promise.promise();
-        work.onComplete(ended -> over.tryComplete());
+        work.onComplete(_ -> over.tryComplete());
         pollForExit(over, isExiting, stopMs);
         return over.future();
     }
@@ -109,7 +109,7 @@ public final class Closing {
             over.tryComplete();
         } else if (leftMs > 0) {
             loop.within(WORK_EXIT_CHECK_MS, over.future())
-                    .onSuccess(waited -> pollForExit(over, isExiting, leftMs - WORK_EXIT_CHECK_MS));
+                    .onSuccess(_ -> pollForExit(over, isExiting, leftMs - WORK_EXIT_CHECK_MS));
         }
     }
 
@@ -156,7 +156,7 @@ public final class Closing {
     public void release(String lock, Supplier<Future<Void>> release) {
         close("the lock of " + lock, () -> {
             Future<Void> released = release.get();
-            return loop.within(patienceMs.getAsLong(), released).compose(waited -> {
+            return loop.within(patienceMs.getAsLong(), released).compose(_ -> {
                 if (released.isComplete()) {
                     return released;
                 }
@@ -170,7 +170,7 @@ public final class Closing {
     public CompletableFuture<Void> begin(Supplier<Future<Void>> end) {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         loop.execute(() -> Future.succeededFuture()
-                .compose(ignored -> end.get())
+                .compose(_ -> end.get())
                 .onComplete(closed::complete, closed::completeExceptionally));
         return closed;
     }
@@ -217,7 +217,7 @@ public final class Closing {
     private void waitFor(CompletableFuture<Void> closed, long limitMs, boolean outlastsWork)
             throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
-        CompletableFuture<Void> unused = closed.whenComplete((done, failure) -> ended.countDown());
+        var _ = closed.whenComplete((_, _) -> ended.countDown());
         for (long waitedMs = 0; waitedMs < limitMs || (outlastsWork && workLeftMs() > 0); waitedMs += EXIT_CHECK_MS) {
             if (ended.await(EXIT_CHECK_MS, TimeUnit.MILLISECONDS) || loop.isExiting()) {
                 return;

@@ -49,7 +49,7 @@ public final class GivingBack {
     }
 
     GivingBack begun() {
-        done.future().onComplete((gone, failure) -> {
+        done.future().onComplete((_, failure) -> {
             if (failure == null) {
                 inTime.tryComplete();
                 unlessRefused.tryComplete();
@@ -65,7 +65,7 @@ public final class GivingBack {
     private void next() {
         // compose() turns what the attempt throws into a failure, such as that of a Vert.x that is closed.
         Future.succeededFuture()
-                .compose(ignored -> attempt.get())
+                .compose(_ -> attempt.get())
                 .onComplete(result -> loop.execute(() -> {
                     if (result.succeeded() || result.cause() instanceof SessionExpiredException) {
                         done.tryComplete();

@@ -6,14 +6,14 @@ import io.lockservice.client.Problems;
 import io.lockservice.client.SessionExpiredException;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 
 /** The latest sequencers with which a call of this client was refused. The program knows that their locks are lost. Thread-safe. */
 public final class RefusedFences {
     private static final int MAX = 4_096;
 
-    private final Map<String, Long> refusedNanos = new LinkedHashMap<>();
+    private final SequencedMap<String, Long> refusedNanos = new LinkedHashMap<>();
     private final LongSupplier clock;
 
     /** Notes the time of each refusal by {@code clock}, in nanoseconds. */
@@ -38,7 +38,7 @@ public final class RefusedFences {
     /** Notes a refusal. */
     public synchronized void add(String sequencer) {
         if (refusedNanos.put(sequencer, clock.getAsLong()) == null && refusedNanos.size() > MAX) {
-            refusedNanos.remove(refusedNanos.keySet().iterator().next());
+            refusedNanos.pollFirstEntry();
         }
     }
 

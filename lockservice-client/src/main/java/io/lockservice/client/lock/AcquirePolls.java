@@ -111,13 +111,13 @@ final class AcquirePolls {
         if (poll != null && !poll.isComplete()) {
             // Ends the wait at the cell, unless it overtakes the poll. Only the answer to the poll tells what became of
             // it.
-            giveBack(null, () -> loop.within(pauseMs, poll).onComplete(ignored -> again.run()));
+            giveBack(null, () -> loop.within(pauseMs, poll).onComplete(_ -> again.run()));
         } else if (isUnsettled) {
             // Remove the queue entry before repeating the request. Otherwise the repeated request would wait in the
             // queue again, and its answer would be lost again if a proxy does not wait that long.
             giveBack(null, () -> {
                 left.run();
-                loop.after(pauseMs, () -> loop.within(pauseMs, next()).onComplete(ignored -> again.run()));
+                loop.after(pauseMs, () -> loop.within(pauseMs, next()).onComplete(_ -> again.run()));
             });
         } else if (known != Known.NOTHING) {
             known = Known.NOTHING;
@@ -129,6 +129,6 @@ final class AcquirePolls {
     }
 
     private void giveBack(@Nullable String granted, Runnable then) {
-        locks.releaseInCell(name, granted).done().onComplete(ignored -> then.run());
+        locks.releaseInCell(name, granted).done().onComplete(_ -> then.run());
     }
 }

@@ -11,7 +11,7 @@ import io.lockservice.client.calls.LockApi;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ final class LocalQueue {
     private final Session session;
     private final String name;
     private final Runnable empty;
-    private final Set<QueueEntry> waiting = new LinkedHashSet<>();
+    private final SequencedSet<QueueEntry> waiting = new LinkedHashSet<>();
     private @Nullable QueueEntry first;
     private boolean isAsking;
 
@@ -72,7 +72,7 @@ final class LocalQueue {
             first = null;
             empty.run();
         } else {
-            QueueEntry next = waiting.iterator().next();
+            QueueEntry next = waiting.getFirst();
             waiting.remove(next);
             first = next;
             next.reachedHead();

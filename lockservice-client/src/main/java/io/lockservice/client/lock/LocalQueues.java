@@ -15,7 +15,7 @@ final class LocalQueues {
 
     /** Adds {@code request} to the queue of its name. */
     void enter(String name, QueueEntry request) {
-        lines.computeIfAbsent(name, ignored -> new LocalQueue(session, name, () -> lines.remove(name)))
+        lines.computeIfAbsent(name, _ -> new LocalQueue(session, name, () -> lines.remove(name)))
                 .enter(request);
     }
 

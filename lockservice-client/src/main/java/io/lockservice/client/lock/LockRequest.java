@@ -123,7 +123,7 @@ public final class LockRequest extends PendingLock {
      */
     public Future<Void> abandon() {
         Future<Void> cancelled = cancel();
-        return held().compose(HeldLock::releaseAtLast, failure -> cancelled);
+        return held().compose(HeldLock::releaseAtLast, _ -> cancelled);
     }
 
     void begin() {

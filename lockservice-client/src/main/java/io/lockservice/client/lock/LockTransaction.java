@@ -107,7 +107,7 @@ final class LockTransaction {
             } else {
                 continue;
             }
-            if (!named.add(name) || !uses.computeIfAbsent(name, ignored -> use).equals(use)) {
+            if (!named.add(name) || !uses.computeIfAbsent(name, _ -> use).equals(use)) {
                 throw new IllegalArgumentException("the lock " + name
                         + " is in two steps; each list may name it once, and both must do the same with it");
             }
@@ -122,7 +122,7 @@ final class LockTransaction {
         return new Pending<>(
                         result,
                         () -> loop.execute(() -> fail(new CancellationException("the transaction was cancelled"))))
-                .undoneBy(unseen -> loop.execute(() -> delivered.forEach(HeldLock::release)));
+                .undoneBy(_ -> loop.execute(() -> delivered.forEach(HeldLock::release)));
     }
 
     /** All claims enter their queues in one task, so two transactions never wait for each other. */
@@ -209,7 +209,7 @@ final class LockTransaction {
             fail(Problems.namingLock(lockAt(Refusal.of(failure).index()), failure));
         } else if (failure != null) {
             claims.values().forEach(claim -> claim.mayBeGranted = claim.isHead);
-            retireKey(key).onComplete(ignored -> settled.complete());
+            retireKey(key).onComplete(_ -> settled.complete());
             // If the session has ended, the listeners of these locks still have to learn of the loss.
             releases.stream().filter(lock -> !lock.hasEnded()).forEach(HeldLock::release);
             fail(failure);
@@ -385,8 +385,8 @@ final class LockTransaction {
             } else if (granted != null || mayBeGranted) {
                 String sequencer = granted == null ? null : granted.sequencer();
                 settled.future()
-                        .compose(ignored -> locks.releaseInCell(name, sequencer).done())
-                        .onComplete(ignored -> leave());
+                        .compose(_ -> locks.releaseInCell(name, sequencer).done())
+                        .onComplete(_ -> leave());
             } else {
                 leave();
             }

@@ -100,7 +100,7 @@ public final class LockWait {
     public Future<WaitResult> begin() {
         if (limit != null) {
             loop.within(limit.toMillis(), result.future())
-                    .onSuccess(waited -> checkForOutage(retries.connection().answers(), 0));
+                    .onSuccess(_ -> checkForOutage(retries.connection().answers(), 0));
         }
         ask();
         return result.future();
@@ -137,9 +137,9 @@ public final class LockWait {
                 usable.tryFail(reason);
             }
         };
-        result.future().onComplete(ended -> usable.tryComplete(session));
+        result.future().onComplete(_ -> usable.tryComplete(session));
         session.addOwnListener(listener);
-        return usable.future().andThen(ignored -> session.removeListener(listener));
+        return usable.future().andThen(_ -> session.removeListener(listener));
     }
 
     private boolean hasTime(Session session) {
@@ -167,7 +167,7 @@ public final class LockWait {
                         granted.locks().stream().allMatch(lock -> !lock.hasEnded() && hasTime(lock.session()));
                 if (!isUsable || !result.tryComplete(granted)) {
                     Future.join(granted.locks().stream().map(HeldLock::release).toList())
-                            .onComplete(ignored -> ask());
+                            .onComplete(_ -> ask());
                 }
             }
             // The limit has passed, so this request does not wait in the cell. It runs until checkForOutage gives up.

@@ -69,7 +69,7 @@ final class MultiLockRequest extends PendingLock {
             isOver = true;
             Future<?> released =
                     Future.join(requests.stream().map(LockRequest::abandon).toList());
-            loop.within(RELEASE_MS, released).onComplete(ignored -> outcome.complete(result, failure));
+            loop.within(RELEASE_MS, released).onComplete(_ -> outcome.complete(result, failure));
         }
     }
 }

@@ -126,13 +126,13 @@ final class SessionGrant {
             return null;
         }
         GivingBack release = locks.releaseInCell(name, sequencer);
-        release.done().onComplete(ignored -> gone());
+        release.done().onComplete(_ -> gone());
         return release;
     }
 
     private void gone() {
         isGone = true;
-        transaction.onComplete(ignored -> ended.run());
+        transaction.onComplete(_ -> ended.run());
     }
 
     /** Asks the cell whether the sequencer is valid. If it is not, the grant is lost, unless a transaction has just released it. */
@@ -144,7 +144,7 @@ final class SessionGrant {
                     if (!valid) {
                         LockServiceException reason = new LockServiceException(
                                 "lock-lost", name + " was released by an operator, or its node was deleted");
-                        session.client().loop().execute(() -> transaction.onComplete(ignored -> lose(reason)));
+                        session.client().loop().execute(() -> transaction.onComplete(_ -> lose(reason)));
                     }
                 });
     }

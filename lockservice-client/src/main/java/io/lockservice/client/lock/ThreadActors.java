@@ -33,7 +33,7 @@ final class ThreadActors {
         Actor actor = actorOf(thread, name);
         HeldLock lock = request.apply(actor.name).await();
         synchronized (this) {
-            holds.computeIfAbsent(thread, ignored -> new ArrayList<>()).add(new Hold(lock, actor));
+            holds.computeIfAbsent(thread, _ -> new ArrayList<>()).add(new Hold(lock, actor));
         }
         loop.execute(() -> lock.atEnd(() -> forgetIfIdle(thread)));
         return lock;

@@ -18,7 +18,7 @@ public final class ClientCaches {
 
     /** The caches of {@code client}; always the same object. */
     public static ClientCaches of(LockServiceClient client) {
-        return client.recipe(ClientCaches.class, ignored -> new ClientCaches());
+        return client.recipe(ClientCaches.class, _ -> new ClientCaches());
     }
 
     /** The sum over all caches. Counters never decrease. */

@@ -272,7 +272,7 @@ public final class Handle {
                             NodeApi.closeHandle(id).operation(),
                             Set.of())
                     .done()
-                    .andThen(ignored -> nodes.onHandleClosed(this))
+                    .andThen(_ -> nodes.onHandleClosed(this))
                     .otherwiseEmpty();
         }
         return closeResult;

@@ -87,7 +87,7 @@ final class NodeCache {
     /** The entries that a read would use now, by their paths. For tests. */
     Stream<Map.Entry<String, Seen>> usable() {
         return Stream.concat(nodes.values().stream(), lists.values().stream())
-                .filter(copy -> session.state() == Session.State.SAFE)
+                .filter(_ -> session.state() == Session.State.SAFE)
                 .map(copy -> Map.entry(copy.name, copy.seen));
     }
 

@@ -70,7 +70,7 @@ public record OpenOptions(
 
     /** Returns options that open an existing node in these modes. */
     public static OpenOptions forModes(HandleMode first, HandleMode... more) {
-        return new OpenOptions(EnumSet.of(first, more), Set.of(), event -> {}, null, 0);
+        return new OpenOptions(EnumSet.of(first, more), Set.of(), _ -> {}, null, 0);
     }
 
     /** Returns options that open an existing node for reading. */

@@ -18,7 +18,7 @@ public final class ClientRegistries {
 
     /** Returns the registries of {@code client}, always as the same object. */
     public static ClientRegistries of(LockServiceClient client) {
-        return client.recipe(ClientRegistries.class, ignored -> new ClientRegistries());
+        return client.recipe(ClientRegistries.class, _ -> new ClientRegistries());
     }
 
     /** Returns how many services are kept up to date. */

@@ -190,7 +190,7 @@ public final class NameRegistry implements AutoCloseable {
                     all.put(name, asked != null ? asked : Future.failedFuture(closedException()));
                 }
             }
-            return Future.join(List.copyOf(all.values())).map(done -> {
+            return Future.join(List.copyOf(all.values())).map(_ -> {
                 Map<String, Service> resolved = new LinkedHashMap<>();
                 all.forEach((name, future) -> resolved.put(name, future.result()));
                 return resolved;
@@ -353,7 +353,7 @@ public final class NameRegistry implements AutoCloseable {
             return service;
         });
         pendingResolutions.put(name, resolution);
-        resolution.onComplete((service, failure) -> loop.execute(() -> pendingResolutions.remove(name, resolution)));
+        resolution.onComplete((_, _) -> loop.execute(() -> pendingResolutions.remove(name, resolution)));
     }
 
     private static CancellationException closedException() {
@@ -377,7 +377,7 @@ public final class NameRegistry implements AutoCloseable {
             List<Future<Void>> checks =
                     names.stream().map(this::checkRegistrationsOf).toList();
             Future.join(checks)
-                    .onComplete((done, failure) -> loop.execute(() -> {
+                    .onComplete((_, _) -> loop.execute(() -> {
                         isRegistrationCheckPending = false;
                         if (!registrations().isEmpty()) {
                             scheduleRegistrationCheck();
@@ -394,7 +394,7 @@ public final class NameRegistry implements AutoCloseable {
         // Also read the instances that are down or draining. Otherwise they would look deleted.
         ServiceCache copy =
                 cachesOfRegisteredServices.computeIfAbsent(service, name -> new ServiceCache(client, name, true));
-        return copy.update(0).map(change -> {
+        return copy.update(0).map(_ -> {
             asked.forEach((each, changeCount) -> each.compareWithCell(changeCount, copy.instance(each.id())));
             return null;
         });

@@ -281,7 +281,7 @@ public final class Registration {
     }
 
     void begin() {
-        previousRegistrationRemoved.onComplete(ignored -> loop.execute(this::sendNextRequestUnlessGone));
+        previousRegistrationRemoved.onComplete(_ -> loop.execute(this::sendNextRequestUnlessGone));
     }
 
     /**
@@ -470,7 +470,7 @@ public final class Registration {
     private void send(RegisterAttempt attempt) {
         attempt.session()
                 .execute(attempt.operation())
-                .onComplete((response, failure) -> loop.execute(() -> {
+                .onComplete((_, failure) -> loop.execute(() -> {
                     if (failure instanceof OutcomeUnknownException unknown) {
                         attemptWithUnknownOutcome = attempt.withIdempotencyKey(unknown.idempotencyKey());
                     } else if (failure == null || Finality.of(failure).settles()) {
@@ -571,7 +571,7 @@ public final class Registration {
         }
         GivingBack deletion = deleteEntryWithRetries(previous);
         deletion.unlessRefused().onFailure(deregisterResult::tryFail);
-        deletion.done().onSuccess(ignored -> markGone());
+        deletion.done().onSuccess(_ -> markGone());
     }
 
     private GivingBack deleteEntryWithRetries(StoredEntry stored) {

@@ -64,7 +64,7 @@ public final class Service implements AutoCloseable {
      * @hidden
      */
     public static Future<Service> ofAnyStatus(LockServiceClient client, String name) {
-        return client.loop().call(() -> new Service(closed -> {}, client, name, true).start());
+        return client.loop().call(() -> new Service(_ -> {}, client, name, true).start());
     }
 
     /** Returns the name of the service. */

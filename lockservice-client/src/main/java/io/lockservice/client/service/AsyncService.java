@@ -72,7 +72,7 @@ record AsyncService(Calls calls, Locks locks, Files files, Services services) im
         CompletableFuture<Void> ended = calls.futureResource(
                 "elect", name, () -> new Candidacy(locks, name, work, LockKind.of(all, LockKind.Use.ELECTION)).begin());
         // Programs often drop this future.
-        CompletableFuture<Void> unused = ended.whenComplete((done, failure) -> {
+        var _ = ended.whenComplete((_, failure) -> {
             if (failure != null && !ended.isCancelled()) {
                 LOG.log(System.Logger.Level.ERROR, "this client is no longer a candidate for " + name, failure);
             }

@@ -223,7 +223,7 @@ final class BlockingService implements LockService {
 
     private Future<Void> shutdown(@Nullable Thread caller) {
         if (closed == null) {
-            closed = calls.lifecycle.close(sessions, caller).onComplete(ignored -> calls.client.removeCloser(closer));
+            closed = calls.lifecycle.close(sessions, caller).onComplete(_ -> calls.client.removeCloser(closer));
         }
         return closed;
     }

@@ -41,7 +41,7 @@ final class CallObservers {
     /** Tells all that a call begins. The result tells them of its end. */
     Consumer<@Nullable Throwable> started(String call, String name) {
         if (all.isEmpty()) {
-            return failure -> {};
+            return _ -> {};
         }
         List<Consumer<@Nullable Throwable>> ends = new ArrayList<>();
         all.forEach(each -> UserCode.run("an observer", () -> ends.add(each.started(call, name))));

@@ -118,7 +118,7 @@ final class Calls {
     /** {@code atEnd} gets the failure, or null. */
     <T> CompletableFuture<T> future(Supplier<Pending<T>> call, Use use, Consumer<@Nullable Throwable> atEnd) {
         CompletableFuture<T> result = new Call<T>(use, false).start(call);
-        CompletableFuture<T> unused = result.whenComplete((value, failure) -> atEnd.accept(failure));
+        var _ = result.whenComplete((_, failure) -> atEnd.accept(failure));
         return result;
     }
 
@@ -167,7 +167,7 @@ final class Calls {
 
         CompletableFuture<T> start(Supplier<Pending<T>> call) {
             // Not on the loop: a thread that adds a stage to a complete future may run the program's stages.
-            CompletableFuture<T> unused = result.whenComplete((value, failure) -> {
+            var _ = result.whenComplete((_, _) -> {
                 if (!hasEnded) {
                     loop.execute(this::end);
                 }

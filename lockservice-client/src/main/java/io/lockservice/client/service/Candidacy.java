@@ -50,7 +50,7 @@ final class Candidacy implements Resource, Campaign.Work {
             calls.lifecycle.checkTakesCandidates();
             calls.lifecycle.keep(this, ClientPhase.Use.ELECTION, null);
         }
-        campaign.begin().onComplete((ended, failure) -> {
+        campaign.begin().onComplete((_, failure) -> {
             calls.lifecycle.forget(this);
             done.complete(
                     null, failure != null && failure.equals(thrownByWork) ? new Failures.OfWork(failure) : failure);
@@ -82,8 +82,7 @@ final class Candidacy implements Resource, Campaign.Work {
         leading = hold;
         calls.offLoop(() -> thread.run(hold, work));
         // The work can learn of a loss before the client does, and end for that reason.
-        return thread.ended()
-                .transform(result -> hold.verify().transform(checked -> handOver(term, hold, result.cause())));
+        return thread.ended().transform(result -> hold.verify().transform(_ -> handOver(term, hold, result.cause())));
     }
 
     private Future<Boolean> handOver(Campaign.Term term, ClientHold hold, @Nullable Throwable thrown) {
@@ -91,7 +90,7 @@ final class Candidacy implements Resource, Campaign.Work {
         term.ends(thrown == null ? "its callback has returned" : "its callback has failed");
         UserCode.run("the log", () -> warn(hold, wasTold, thrown));
         thrownByWork = thrown;
-        return term.lock().session().withinLease(hold.end()).transform(released -> {
+        return term.lock().session().withinLease(hold.end()).transform(_ -> {
             leading = null;
             return wasTold || thrown == null ? Future.succeededFuture(wasTold) : Future.failedFuture(thrown);
         });

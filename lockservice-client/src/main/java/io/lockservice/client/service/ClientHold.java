@@ -87,8 +87,8 @@ final class ClientHold implements Hold, Resource {
         List<Future<Void>> ends = all.stream()
                 .map(each -> Future.<Void>future(end -> each.atEnd(end::complete)))
                 .toList();
-        Future.join(ends).onComplete(ended -> gone.tryComplete());
-        gone.future().onComplete(ended -> session.removeListener(jeopardy));
+        Future.join(ends).onComplete(_ -> gone.tryComplete());
+        gone.future().onComplete(_ -> session.removeListener(jeopardy));
     }
 
     /** The thread that has waited for this lock, and probably works under it. On the loop. */
@@ -116,7 +116,7 @@ final class ClientHold implements Hold, Resource {
                 unused = closing.orExit(unused, () -> Closing.waitsForClose(thread, closer), stopMs);
             }
             session.keepLocksUntil(Future.any(unused, gone.future()));
-            stopped = closing.allowWork(stopMs, unused).andThen(waited -> loseIfRunning(stopMs));
+            stopped = closing.allowWork(stopMs, unused).andThen(_ -> loseIfRunning(stopMs));
         }
         return stopped;
     }
@@ -152,7 +152,7 @@ final class ClientHold implements Hold, Resource {
     /** Stops the callback. Completes with {@code handedOver}, or after a release if the callback calls {@link System#exit}. On the loop. */
     Future<Void> resign(Future<Void> handedOver) {
         stop(null);
-        return unused.compose(over -> leader != null && leader.isExiting() ? end() : handedOver);
+        return unused.compose(_ -> leader != null && leader.isExiting() ? end() : handedOver);
     }
 
     /** Whether code of the application may still run under this hold. On the loop. */
@@ -187,7 +187,7 @@ final class ClientHold implements Hold, Resource {
         if (machine.phase().ownsLock() && !gone.future().isComplete()) {
             calls.loop
                     .within(TimeUnit.NANOSECONDS.toMillis(nanos), gone.future())
-                    .onSuccess(waited -> watchLease());
+                    .onSuccess(_ -> watchLease());
         }
     }
 

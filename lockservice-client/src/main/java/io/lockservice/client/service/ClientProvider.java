@@ -129,8 +129,7 @@ public final class ClientProvider implements Provider {
         // Empty URLs in the program are a mistake, and must not lead to a cell on this machine.
         String urls = given.getOrDefault(Setting.URLS, value.apply(Setting.URLS).orElse(AccessDefaults.URLS));
         return options(
-                setting -> setting == Setting.URLS ? Optional.of(urls) : value.apply(setting),
-                (setting, failure) -> failure);
+                setting -> setting == Setting.URLS ? Optional.of(urls) : value.apply(setting), (_, failure) -> failure);
     }
 
     /**

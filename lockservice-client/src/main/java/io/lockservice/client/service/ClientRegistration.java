@@ -41,7 +41,7 @@ final class ClientRegistration implements io.lockservice.Registration, Resource 
         });
         Loop.Timer deadline = calls.loop.after(timeoutMs(), () -> failed(late("register")));
         Pending<io.lockservice.Registration> call = start.call(this, this::end);
-        call.future().onComplete(ignored -> deadline.cancel());
+        call.future().onComplete(_ -> deadline.cancel());
         return call;
     }
 
@@ -76,12 +76,12 @@ final class ClientRegistration implements io.lockservice.Registration, Resource 
         return calls.futureResource(method, registration.service(), () -> {
             Future<Void> stored = registration
                     .report(health)
-                    .recover(ended ->
-                            Future.failedFuture(new CellException("closed", "this registration is closed", null)));
+                    .recover(
+                            _ -> Future.failedFuture(new CellException("closed", "this registration is closed", null)));
             return new Pending<>(
                     calls.loop
                             .within(timeoutMs(), stored)
-                            .compose(waited ->
+                            .compose(_ ->
                                     stored.isComplete() ? stored : Future.failedFuture(late("store the status of"))),
                     () -> {});
         });

@@ -48,7 +48,7 @@ final class ClientShards implements Shards, Resource {
                 calls.client,
                 calls.fullName(directory),
                 count,
-                (shard, lock, ofMember) -> elect(shard, lock),
+                (shard, lock, _) -> elect(shard, lock),
                 own,
                 failure -> !hasReturned && !calls.client.retries().isTemporary(failure));
     }
@@ -56,12 +56,12 @@ final class ClientShards implements Shards, Resource {
     /** Fails if the cell refuses the member. In an outage the member joins later. */
     Pending<Shards> begin() {
         calls.lifecycle.keep(this, ClientPhase.Use.ELECTION, null);
-        Future<Void> joined = member.joined().onFailure(refused -> end());
+        Future<Void> joined = member.joined().onFailure(_ -> end());
         return new Pending<>(
                 calls.loop
                         .within(calls.client.retries().operationTimeoutMs(), joined)
-                        .andThen(waited -> hasReturned = true)
-                        .compose(waited -> joined.failed()
+                        .andThen(_ -> hasReturned = true)
+                        .compose(_ -> joined.failed()
                                 ? Future.failedFuture(closedIfLeft(joined.cause()))
                                 : Future.succeededFuture(this)),
                 this::end);

@@ -94,7 +94,7 @@ record Files(Calls calls, SessionKeeper sessions) {
             throw new IllegalArgumentException("a deletion cannot have the option ifMissing");
         }
         ApiCall<Boolean> deletion =
-                NodeApi.deleteNode(checked(name), false).inFilesView().map(done -> true);
+                NodeApi.deleteNode(checked(name), false).inFilesView().map(_ -> true);
         return orIfMissing(
                 Failures.advising(
                         send(deletion, options),
@@ -110,8 +110,7 @@ record Files(Calls calls, SessionKeeper sessions) {
     Pending<Subscription> watch(String name, Listener<Optional<CellFile>> listener) {
         TreeCache copy = TreeCache.of(client(), checked(name));
         Changes<Optional<CellFile>> changes = new Changes<>(calls, "the watch of " + name, listener, copy::shutdown);
-        copy.addListener(
-                update -> changes.offer(copy.get(name).filter(Files::isFile).map(Files::fileOf)));
+        copy.addListener(_ -> changes.offer(copy.get(name).filter(Files::isFile).map(Files::fileOf)));
         AtomicBoolean hasWarned = new AtomicBoolean();
         copy.addListener(update -> {
             if (showsDirectory(copy, name, update) && !hasWarned.getAndSet(true)) {
@@ -122,7 +121,7 @@ record Files(Calls calls, SessionKeeper sessions) {
             }
         });
         // The read refuses a directory, whose whole tree the copy would load.
-        return changes.begin(() -> read(name).future().compose(found -> copy.start()));
+        return changes.begin(() -> read(name).future().compose(_ -> copy.start()));
     }
 
     /** A directory of locks does not count. Its nodes are all ephemeral, and have no owner. */
@@ -147,13 +146,13 @@ record Files(Calls calls, SessionKeeper sessions) {
                     Contents now = each.after();
                     files.compute(
                             each.name().substring(directory.length() + 1),
-                            (name, before) -> now != null && isFile(now) ? fileOf(now) : null);
+                            (_, _) -> now != null && isFile(now) ? fileOf(now) : null);
                 }
             }
             changes.offer(Collections.unmodifiableSortedMap(new TreeMap<>(files)));
         });
         // The listing refuses a file.
-        return changes.begin(() -> isDirectory(directory).future().compose(found -> copy.start()));
+        return changes.begin(() -> isDirectory(directory).future().compose(_ -> copy.start()));
     }
 
     private Pending<Boolean> isDirectory(String directory) {
@@ -161,7 +160,7 @@ record Files(Calls calls, SessionKeeper sessions) {
                 client().call(NodeApi.listChildren(directory)
                         .limit(1)
                         .inFilesView()
-                        .map(page -> true)),
+                        .map(_ -> true)),
                 ProblemCode.NOT_A_DIRECTORY,
                 "use watch for a file");
         return orIfMissing(exists, false);

@@ -60,7 +60,7 @@ final class HoldMachine {
             if (leader != null) {
                 leader.term.ends(why);
                 Future<Void> grace = hasGrace ? calls.loop.within(graceMs, leader.ended()) : Future.succeededFuture();
-                grace.onSuccess(expired -> interruptUnlessSeen());
+                grace.onSuccess(_ -> interruptUnlessSeen());
             }
             notifyApplication(why);
         }
@@ -102,7 +102,7 @@ final class HoldMachine {
 
     /** Waits until the hold is stopping, lost or closed, or for this time. */
     void await(long nanos) throws InterruptedException {
-        boolean unused = notHeld.await(nanos, TimeUnit.NANOSECONDS);
+        var _ = notHeld.await(nanos, TimeUnit.NANOSECONDS);
     }
 
     /** Clears the interrupt of a stop or a loss. Returns false if the caller is not a leader's callback, or if neither has happened. */

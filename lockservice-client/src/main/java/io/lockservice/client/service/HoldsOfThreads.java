@@ -69,7 +69,7 @@ final class HoldsOfThreads {
                                 + ". If another takes them in the opposite order, both wait for ever: use lockAll");
             }
         });
-        request.future().onComplete(ignored -> timer.cancel());
+        request.future().onComplete(_ -> timer.cancel());
         return request;
     }
 
@@ -90,7 +90,7 @@ final class HoldsOfThreads {
                     hold.takenBy(thread);
                     // A nested call must learn of a loss. With a new grant it would go on in a block that is no longer
                     // safe.
-                    hold.over().onComplete(over -> keys.forEach(key -> taken.remove(key, hold)));
+                    hold.over().onComplete(_ -> keys.forEach(key -> taken.remove(key, hold)));
                     return hold;
                 });
         return new Pending<>(held, request::cancel);

@@ -37,7 +37,7 @@ final class LeaderWatch implements WatchListener {
     }
 
     Pending<Subscription> begin() {
-        return changes.begin(() -> events.start().compose(started -> ask()));
+        return changes.begin(() -> events.start().compose(_ -> ask()));
     }
 
     @Override

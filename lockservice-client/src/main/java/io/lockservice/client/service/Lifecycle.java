@@ -78,7 +78,7 @@ final class Lifecycle {
     /** Tracks a hold until {@code over} completes. A shutdown keeps its holds, because it must wait for their releases. */
     void track(ClientHold hold, Future<?> over) {
         holds.add(hold);
-        over.onComplete(ignored -> {
+        over.onComplete(_ -> {
             if (phase.allows(Use.RESOURCE)) {
                 holds.remove(hold);
             }
@@ -100,8 +100,8 @@ final class Lifecycle {
         // Locks that the client grants during the shutdown do not extend the timeout.
         Future<Void> allStopped = stopHoldsUntilIdle(closer);
         loop.within(timeoutMs - Math.min(FINISHING_MS, timeoutMs / 2), allStopped)
-                .onSuccess(waited -> enter(ClientPhase.FINISHING));
-        return Future.join(stopped, loop.within(timeoutMs, allStopped)).compose(waited -> {
+                .onSuccess(_ -> enter(ClientPhase.FINISHING));
+        return Future.join(stopped, loop.within(timeoutMs, allStopped)).compose(_ -> {
             enter(ClientPhase.CLOSED);
             // The end of a candidacy never completes if its callback hangs.
             Future<Void> others = loop.within(
@@ -127,7 +127,7 @@ final class Lifecycle {
 
     private Future<Void> stopHoldsUntilIdle(@Nullable Thread closer) {
         Future<Void> stopped = stopHolds(closer);
-        return stopped.isComplete() ? stopped : stopped.compose(waited -> stopHoldsUntilIdle(closer));
+        return stopped.isComplete() ? stopped : stopped.compose(_ -> stopHoldsUntilIdle(closer));
     }
 
     /** Closing the session releases all locks with one write. But if a callback or block still runs, the session is left to expire. */

@@ -48,34 +48,36 @@ record LockKind(
         ServiceParts.BeanOption bean = null;
         boolean leads = use == Use.ELECTION || use == Use.SHARDS;
         for (LockOption each : given) {
-            if (each instanceof Options.Shared) {
-                require(!leads, "an election has one leader, so its lock cannot be shared");
-                options = options.withMode(LockMode.SHARED);
-            } else if (each instanceof Options.Note note) {
-                options = options.withNote(note.text());
-            } else if (each instanceof Options.LockDelay delay) {
-                options = options.withLockDelayMs(Checked.wait(delay.delay()).toMillis());
-            } else if (each instanceof Options.Permits semaphore) {
-                require(
-                        use == Use.BLOCKING || use == Use.FUTURE,
-                        "permits is an option of lock, tryLock and requestLock");
-                require(
-                        !given.contains(LockOption.shared()) && !given.contains(LockOption.reentrant()),
-                        "a permit can be neither shared nor reentrant");
-                permits = DistributedSemaphore.checkedPermits(semaphore.count());
-            } else if (each instanceof Options.Reentrant) {
-                require(
-                        use == Use.BLOCKING,
-                        "reentrant is an option of lock and tryLock, which know the holder's thread");
-            } else if (each instanceof ServiceParts.BeanOption option) {
-                bean = option;
-            } else if (each instanceof Options.RetryOnError) {
-                require(leads, "retryOnError is an option of elections; leave it out for a lock");
-            } else if (each instanceof Options.StopTimeout stop) {
-                require(leads, "stopTimeout is an option of elections and shards; leave it out for a lock");
-                stopMs = Checked.wait(stop.timeout()).toMillis();
-            } else {
-                throw new IllegalArgumentException("this client does not know the option " + each);
+            switch (each) {
+                case Options.Shared _ -> {
+                    require(!leads, "an election has one leader, so its lock cannot be shared");
+                    options = options.withMode(LockMode.SHARED);
+                }
+                case Options.Note note -> options = options.withNote(note.text());
+                case Options.LockDelay delay ->
+                    options =
+                            options.withLockDelayMs(Checked.wait(delay.delay()).toMillis());
+                case Options.Permits semaphore -> {
+                    require(
+                            use == Use.BLOCKING || use == Use.FUTURE,
+                            "permits is an option of lock, tryLock and requestLock");
+                    require(
+                            !given.contains(LockOption.shared()) && !given.contains(LockOption.reentrant()),
+                            "a permit can be neither shared nor reentrant");
+                    permits = DistributedSemaphore.checkedPermits(semaphore.count());
+                }
+                case Options.Reentrant _ ->
+                    require(
+                            use == Use.BLOCKING,
+                            "reentrant is an option of lock and tryLock, which know the holder's thread");
+                case ServiceParts.BeanOption option -> bean = option;
+                case Options.RetryOnError _ ->
+                    require(leads, "retryOnError is an option of elections; leave it out for a lock");
+                case Options.StopTimeout stop -> {
+                    require(leads, "stopTimeout is an option of elections and shards; leave it out for a lock");
+                    stopMs = Checked.wait(stop.timeout()).toMillis();
+                }
+                default -> throw new IllegalArgumentException("this client does not know the option " + each);
             }
         }
         Campaign.EndsAt endsAt = use == Use.SHARDS || bean != null

@@ -47,7 +47,7 @@ record Locks(Calls calls, SessionKeeper sessions) {
         };
         calls.keepForCaller(waiting);
         Future<ClientHold> held = wait.begin()
-                .andThen(ended -> calls.lifecycle.forget(waiting))
+                .andThen(_ -> calls.lifecycle.forget(waiting))
                 .map(result -> {
                     if (result instanceof WaitResult.Busy busy) {
                         throw new Failures.Busy(requestedName(names, busy.name()), busy.refusal(), null);

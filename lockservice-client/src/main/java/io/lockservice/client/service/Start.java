@@ -89,7 +89,7 @@ final class Start<T> {
 
     /** See {@link io.lockservice.Subscription#started}. */
     CompletableFuture<Void> started() {
-        return calls.future(this::awaitStart, ClientPhase.Use.RESOURCE, failure -> {});
+        return calls.future(this::awaitStart, ClientPhase.Use.RESOURCE, _ -> {});
     }
 
     private Pending<Void> awaitStart() {

@@ -65,7 +65,7 @@ final class Elections {
             running.remove(shard);
             Future<Void> stopped = election.shutdown().otherwiseEmpty();
             stopping.put(shard, stopped);
-            stopped.onComplete(ignored -> {
+            stopped.onComplete(_ -> {
                 stopping.remove(shard);
                 startIfWanted(shard);
             });

@@ -68,7 +68,7 @@ final class Planner {
             ShardPlan before = planIn(stored);
             return weights(Nodes.of(own.session())).compose(weights -> {
                 if (weights.getOrDefault(own.id(), -1) != weight) {
-                    return own.setData(memberData(weight)).compose(published -> plan(own, weight));
+                    return own.setData(memberData(weight)).compose(_ -> plan(own, weight));
                 }
                 ShardPlan after = before.balanced(weights);
                 return store(own.session(), stored, stored.isPresent() && after.equals(before) ? null : after)
@@ -127,7 +127,7 @@ final class Planner {
                     .filter(member -> !known.containsKey(member))
                     .map(member -> learn(nodes, member))
                     .toList();
-            return Future.join(reads).map(read -> {
+            return Future.join(reads).map(_ -> {
                 Map<String, Integer> weights = new HashMap<>();
                 known.forEach((member, weight) -> weights.put(new Name(member.name()).leaf(), weight));
                 return weights;

@@ -85,7 +85,7 @@ final class ShardMember {
 
     Future<Void> setWeight(int value) {
         weight = value;
-        return refresh().compose(planned -> elections.stopped());
+        return refresh().compose(_ -> elections.stopped());
     }
 
     private void watch(int failures) {
@@ -162,7 +162,7 @@ final class ShardMember {
                 .join(with, options.id(), planner.memberData(weight))
                 .map(joined -> {
                     membership = joined;
-                    joined.onLost(reason -> {
+                    joined.onLost(_ -> {
                         membership = null;
                         // Otherwise each election would open a session of its own.
                         elections.stopAll();
@@ -199,7 +199,7 @@ final class ShardMember {
         }
         Future.join(stopped, sessions.closeAfter(stopped)).<Void>mapEmpty().onComplete(done);
         // Until this member has left, a closing client must wait for it before it ends the session.
-        done.future().onComplete(ignored -> client.removeCloser(closer));
+        done.future().onComplete(_ -> client.removeCloser(closer));
         if (thisPass != null) {
             thisPass.tryFail(reason);
         }

@@ -59,7 +59,7 @@ public final class ShardOwnership implements AutoCloseable {
      */
     public static ShardOwnership join(
             LockServiceClient client, String directory, int shards, ShardOwner owner, ShardOptions options) {
-        return joinWith(client, directory, shards, Elections.of(owner, options.election()), options, failure -> false);
+        return joinWith(client, directory, shards, Elections.of(owner, options.election()), options, _ -> false);
     }
 
     /**

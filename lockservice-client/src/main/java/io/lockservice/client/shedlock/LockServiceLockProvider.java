@@ -102,8 +102,7 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
         TimedHold.checkAtLeast(configuration, TimedHold.MAX_LEASE_MS);
         long startNanos = loop.nanoTime();
         BlockingCall<Optional<TimedHold>> acquiring = startOnLoop(() -> awaitPendingRelease(name)
-                .compose(ignored ->
-                        TimedHold.acquire(client, name, owner, configuration.getLockAtMostFor(), startNanos)));
+                .compose(_ -> TimedHold.acquire(client, name, owner, configuration.getLockAtMostFor(), startNanos)));
         Optional<TimedHold> hold;
         try {
             hold = awaitResult(acquiring);

@@ -140,7 +140,7 @@ final class TimedHold {
     }
 
     void onEnd(Runnable action) {
-        ended.future().onComplete((done, failure) -> action.run());
+        ended.future().onComplete((_, _) -> action.run());
     }
 
     /**
@@ -166,7 +166,7 @@ final class TimedHold {
             if (ending || isOver()) {
                 return end().map(false);
             }
-            return renew().compose(ignored -> isValid())
+            return renew().compose(_ -> isValid())
                     .compose(valid -> {
                         if (!valid || ending || isOver()) {
                             return end().map(false);
@@ -205,7 +205,7 @@ final class TimedHold {
         onEnd(() -> client.removeCloser(closer));
 
         Future<Optional<TimedHold>> taken = Future.succeededFuture()
-                .compose(ignored -> {
+                .compose(_ -> {
                     // A client that has begun to close would not call the closer.
                     client.checkOpen();
                     return client.call(LockApi.acquireLock(name).inSession(session))
@@ -232,7 +232,7 @@ final class TimedHold {
     }
 
     private Future<Void> clientCloses() {
-        return asked.transform(ignored -> {
+        return asked.transform(_ -> {
             if (givingBack != null) {
                 return givingBack.inTime();
             }
@@ -276,7 +276,7 @@ final class TimedHold {
             end();
             return;
         }
-        renew().onComplete((done, failure) -> {
+        renew().onComplete((_, failure) -> {
             if (failure instanceof SessionExpiredException) {
                 LOG.log(
                         System.Logger.Level.WARNING,
@@ -294,7 +294,7 @@ final class TimedHold {
     private Future<Void> renew() {
         long sentNanos = loop.nanoTime();
         long leaseEndNanos = Lease.endNanos(loop.elapsedNanos(), leaseMs, client.driftPercent());
-        return client.call(SessionApi.keepAlive(session)).future().map(kept -> {
+        return client.call(SessionApi.keepAlive(session)).future().map(_ -> {
             safeUntilNanos = leaseEndNanos;
             leaseFromNanos = sentNanos;
             failedRenewals = 0;
@@ -328,7 +328,7 @@ final class TimedHold {
     private GivingBack giveBack() {
         GivingBack begun = client.retries().giveBack("the lock of " + name, () -> {
             Future<Void> reaches = ending || lasts() ? Future.succeededFuture() : renew();
-            return reaches.compose(ignored -> {
+            return reaches.compose(_ -> {
                 long afterMs = ending ? 0 : msUntil(endNanos);
                 // The session is never used again, so a late duplicate of an earlier attempt does no harm.
                 return client.call(SessionApi.closeSession(session, afterMs)).future();

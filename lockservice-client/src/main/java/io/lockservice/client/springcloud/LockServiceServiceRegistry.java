@@ -130,7 +130,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     /** Reports whether the instance is ready for traffic. May be called before the instance is registered. Returns at once. */
     public synchronized void report(LockServiceRegistration registration, Health health) {
         InstanceKey key = InstanceKey.of(registration);
-        reportedHealth.compute(key, (same, before) -> health.isUp() ? null : health);
+        reportedHealth.compute(key, (_, _) -> health.isUp() ? null : health);
         RegisteredInstance entry = registeredInstances.get(key);
         if (entry != null) {
             sendHealth(key, entry);
@@ -166,7 +166,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
 
     private static void markEverUpOnceStored(RegisteredInstance entry, Health health) {
         if (health.isUp()) {
-            entry.registration.registered().onSuccess(stored -> entry.wasEverUp = true);
+            entry.registration.registered().onSuccess(_ -> entry.wasEverUp = true);
         }
     }
 

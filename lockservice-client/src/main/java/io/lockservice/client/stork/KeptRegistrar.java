@@ -122,7 +122,7 @@ final class KeptRegistrar implements ServiceRegistrar<Metadata.NoMetadataKey> {
         String name = !id.isEmpty()
                 ? id
                 : instanceName == null || instanceName.isBlank() ? instance.hostAndPort() : instanceName;
-        Map<String, Held> ofService = held.computeIfAbsent(service, ignored -> new HashMap<>());
+        Map<String, Held> ofService = held.computeIfAbsent(service, _ -> new HashMap<>());
         Held known = ofService.get(name);
         Registration registration = known == null ? registry.register(service, name, instance) : known.registration();
         ofService.put(name, new Held(registration, instance));
@@ -147,12 +147,10 @@ final class KeptRegistrar implements ServiceRegistrar<Metadata.NoMetadataKey> {
             }
         };
         registration.addListener(refusals);
-        return registered
-                .onComplete(ignored -> registration.removeListener(refusals))
-                .recover(failure -> {
-                    LockServiceException reason = invalid.get();
-                    return Future.failedFuture(reason == null ? failure : reason);
-                });
+        return registered.onComplete(_ -> registration.removeListener(refusals)).recover(failure -> {
+            LockServiceException reason = invalid.get();
+            return Future.failedFuture(reason == null ? failure : reason);
+        });
     }
 
     private synchronized void withdraw(Registration registration) {

@@ -54,7 +54,7 @@ public final class LockServiceInfrastructure implements StorkInfrastructure {
 
         @Override
         public <T> T get(Class<T> utilityClass, Supplier<T> defaultSupplier) {
-            return utilityClass.cast(utilities.computeIfAbsent(utilityClass, ignored -> defaultSupplier.get()));
+            return utilityClass.cast(utilities.computeIfAbsent(utilityClass, _ -> defaultSupplier.get()));
         }
     }
 }

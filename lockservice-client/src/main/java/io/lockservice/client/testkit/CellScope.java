@@ -97,12 +97,12 @@ final class CellScope {
     LockServiceClient client() {
         LockServiceCell cell = cell();
         // A cell that ends too closes its clients itself, and does not wait for replicas that the test has killed.
-        return kept(ofClient, LockServiceClient.class, cell::client, isShared() ? cell::close : client -> {});
+        return kept(ofClient, LockServiceClient.class, cell::client, isShared() ? cell::close : _ -> {});
     }
 
     Session session() {
         LockServiceClient client = client();
-        return kept(ofClient, Session.class, () -> cell().session(client, SessionOptions.named("test")), session -> {});
+        return kept(ofClient, Session.class, () -> cell().session(client, SessionOptions.named("test")), _ -> {});
     }
 
     /** Ends the faults of a cell that has been started and that others will use. */

@@ -107,7 +107,7 @@ public final class ClientNetwork {
 
     /** Ends all partitions and delays. */
     public void heal() {
-        changeConditions(now -> NetworkConditions.GOOD);
+        changeConditions(_ -> NetworkConditions.GOOD);
         faultsSinceHeal = NetworkConditions.GOOD;
     }
 

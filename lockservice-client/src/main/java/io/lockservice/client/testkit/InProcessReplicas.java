@@ -203,7 +203,7 @@ final class InProcessReplicas {
     /** The replicas go on with the files that they have open. Windows refuses to delete those, so the data stay there. */
     void deleteDataAtExit() {
         Thread hook = new Thread(data::delete, "lockservice-test-cell");
-        hook.setUncaughtExceptionHandler((thread, refused) -> {});
+        hook.setUncaughtExceptionHandler((_, _) -> {});
         Runtime.getRuntime().addShutdownHook(hook);
     }
 

@@ -311,7 +311,7 @@ public final class LockServiceCell implements AutoCloseable {
 
     private @Nullable Boolean pollSessionExpired(LockServiceClient operator, Operation readSession, String session) {
         Future<Boolean> over = operator.execute(readSession)
-                .map(alive -> false)
+                .map(_ -> false)
                 .recover(failure -> failure instanceof SessionExpiredException
                         ? Future.succeededFuture(true)
                         : Future.failedFuture(failure));

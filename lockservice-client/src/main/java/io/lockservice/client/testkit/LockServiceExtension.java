@@ -58,7 +58,7 @@ public final class LockServiceExtension implements ParameterResolver, AfterEachC
 
     private final Optional<ParameterResolver> springResolver = ReflectionSupport.tryToLoadClass(
                     "org.springframework.test.context.TestContext")
-            .andThen(present -> ReflectionSupport.tryToLoadClass(SPRING_RESOLVER_CLASS))
+            .andThen(_ -> ReflectionSupport.tryToLoadClass(SPRING_RESOLVER_CLASS))
             .toOptional()
             .map(type -> (ParameterResolver) ReflectionSupport.newInstance(type));
 

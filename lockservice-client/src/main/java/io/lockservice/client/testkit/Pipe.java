@@ -33,12 +33,12 @@ final class Pipe {
 
     void begin() {
         from.handler(this::arrived);
-        from.exceptionHandler(broken -> {});
-        from.closeHandler(closed -> {
+        from.exceptionHandler(_ -> {});
+        from.closeHandler(_ -> {
             ended = true;
             deliver();
         });
-        to.drainHandler(drained -> {
+        to.drainHandler(_ -> {
             full = false;
             deliver();
         });
@@ -50,7 +50,7 @@ final class Pipe {
         if (conditions.get().delayMs() == 0 && underWay.size() == due + 1) {
             arrivedThere();
         } else {
-            vertx.setTimer(Math.max(1, conditions.get().delayMs()), later -> arrivedThere());
+            vertx.setTimer(Math.max(1, conditions.get().delayMs()), _ -> arrivedThere());
         }
     }
 

@@ -36,7 +36,7 @@ final class ReplicaProxy {
     /** Starts to listen on a free port. */
     Future<ReplicaProxy> open() {
         NetServer opening = vertx.createNetServer();
-        return opening.connectHandler(this::connected).listen(0, LOOPBACK).map(listening -> {
+        return opening.connectHandler(this::connected).listen(0, LOOPBACK).map(_ -> {
             server = opening;
             ownPort = opening.actualPort();
             return this;
@@ -73,7 +73,7 @@ final class ReplicaProxy {
 
     private Future<Void> onLoop(Runnable action) {
         Promise<Void> done = Promise.promise();
-        vertx.runOnContext(here -> {
+        vertx.runOnContext(_ -> {
             action.run();
             done.complete();
         });
@@ -83,7 +83,7 @@ final class ReplicaProxy {
     /** Closes the proxy and its connections. */
     Future<Void> close() {
         NetServer open = server;
-        return cut().compose(none -> open == null ? Future.succeededFuture() : open.close());
+        return cut().compose(_ -> open == null ? Future.succeededFuture() : open.close());
     }
 
     private void connected(NetSocket client) {
@@ -103,14 +103,14 @@ final class ReplicaProxy {
 
         Link(NetSocket client) {
             this.client = client;
-            client.exceptionHandler(broken -> {});
-            client.closeHandler(gone -> ended());
+            client.exceptionHandler(_ -> {});
+            client.closeHandler(_ -> ended());
         }
 
         void changed() {
             if (!connecting && !conditions.silent()) {
                 connecting = true;
-                outwards.connect(port, host).onSuccess(this::joined).onFailure(refused -> cut());
+                outwards.connect(port, host).onSuccess(this::joined).onFailure(_ -> cut());
             }
             pipes.forEach(Pipe::deliver);
         }

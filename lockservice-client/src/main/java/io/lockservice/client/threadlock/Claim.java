@@ -27,7 +27,7 @@ final class Claim {
     Claim(ThreadLocks locks, String name, LockOptions options, @Nullable Duration limit) {
         this.locks = locks;
         this.name = name;
-        this.wanted = LockWait.Wanted.lock(name, options, leaseMs -> 0);
+        this.wanted = LockWait.Wanted.lock(name, options, _ -> 0);
         this.limit = limit;
     }
 
@@ -63,7 +63,7 @@ final class Claim {
             held.release();
         }
         if (wait != null) {
-            wait.cancel(new CancellationException()).onComplete(ignored -> end());
+            wait.cancel(new CancellationException()).onComplete(_ -> end());
         }
     }
 

@@ -33,7 +33,7 @@ final class ThreadHolds {
         this.client = client;
         client.addCloser(() -> {
             isClientClosed = true;
-            return stop(hold -> true, client.closing().closerOfClient());
+            return stop(_ -> true, client.closing().closerOfClient());
         });
     }
 
@@ -116,7 +116,7 @@ final class ThreadHolds {
         }
         return client.closing()
                 .allowWork(stopMs, Future.join(List.copyOf(awaited.values())))
-                .andThen(waited -> awaited.forEach(ThreadHolds::warnIfLocked));
+                .andThen(_ -> awaited.forEach(ThreadHolds::warnIfLocked));
     }
 
     private static void warnIfLocked(Hold hold, Future<Void> work) {

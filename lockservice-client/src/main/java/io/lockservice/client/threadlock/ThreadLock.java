@@ -211,7 +211,7 @@ public final class ThreadLock implements Lock {
     public void onLost(Runnable action) {
         HeldLock current = findHeldLock();
         if (current != null) {
-            current.onLost(reason -> action.run());
+            current.onLost(_ -> action.run());
         }
     }
 

@@ -37,7 +37,7 @@ final class DeferredResults {
     void add(Context caller, Runnable result) {
         if (scheduled.isEmpty() || !scheduled.getLast().caller.equals(caller)) {
             Batch batch = new Batch(caller);
-            caller.runOnContext(ignored -> {
+            caller.runOnContext(_ -> {
                 scheduled.remove(batch);
                 handOver(batch, batch.results.size());
             });
@@ -70,7 +70,7 @@ final class DeferredResults {
             result.run();
         } catch (RuntimeException | Error failure) {
             // Vert.x reports it as if the handler had been a task of its own.
-            caller.runOnContext(ignored -> {
+            caller.runOnContext(_ -> {
                 throw failure;
             });
         }

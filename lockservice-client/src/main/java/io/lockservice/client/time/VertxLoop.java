@@ -87,7 +87,7 @@ public final class VertxLoop implements Loop, ChannelLoop {
     @Override
     public void execute(Runnable task) {
         if (!Thread.currentThread().equals(thread)) {
-            context.runOnContext(ignored -> {
+            context.runOnContext(_ -> {
                 thread = Thread.currentThread();
                 task.run();
             });
@@ -97,7 +97,7 @@ public final class VertxLoop implements Loop, ChannelLoop {
             task.run();
         } catch (RuntimeException | Error failure) {
             // Vert.x reports it like the failure of a task that ran later, and the caller continues.
-            context.runOnContext(ignored -> {
+            context.runOnContext(_ -> {
                 throw failure;
             });
         }
@@ -154,7 +154,7 @@ public final class VertxLoop implements Loop, ChannelLoop {
             if (!isCancelled) {
                 // Not setTimer(): its timers end with the verticle, and then nobody would notice that a lease is over.
                 timer = vertx.timer(Math.max(1, delayMs));
-                timer.onSuccess(ignored -> execute(task));
+                timer.onSuccess(_ -> execute(task));
             }
         }
 

@@ -58,7 +58,7 @@ public final class HttpTransport implements Transport, IpTransport {
                     .with(options)
                     .with(pool)
                     // The call fails with the same cause. Without a handler, Vert.x also logs it as an error.
-                    .withConnectHandler(connection -> connection.exceptionHandler(broken -> {}))
+                    .withConnectHandler(connection -> connection.exceptionHandler(_ -> {}))
                     .build();
             lanes.put(lane, client);
         }
@@ -105,7 +105,7 @@ public final class HttpTransport implements Transport, IpTransport {
                 .compose(request -> {
                     HttpConnection connection = request.connection();
                     idle.remove(connection);
-                    return exchange(request, call).onSuccess(response -> idle.put(connection, call.address()));
+                    return exchange(request, call).onSuccess(_ -> idle.put(connection, call.address()));
                 });
     }
 
@@ -137,12 +137,12 @@ public final class HttpTransport implements Transport, IpTransport {
         Future<Response> whole = answer.recover(cause -> Future.failedFuture(NotSentException.ifRefused(call, cause)))
                 .compose(head -> {
                     if (push != null) {
-                        head.handler(part -> push.progress().run());
+                        head.handler(_ -> push.progress().run());
                     }
                     return head.body().map(body -> new Response(head.statusCode(), head.headers(), body));
                 });
         if (push != null) {
-            push.end().onFailure(unwanted -> {
+            push.end().onFailure(_ -> {
                 if (!whole.isComplete()) {
                     request.reset();
                 }

@@ -95,7 +95,7 @@ final class SocketConnection {
         }
         Push push = exchange.call.push();
         if (push != null) {
-            push.end().onFailure(unwanted -> closeDuring(exchange, new IOException("the call was cancelled")));
+            push.end().onFailure(_ -> closeDuring(exchange, new IOException("the call was cancelled")));
         }
         return true;
     }

@@ -57,7 +57,7 @@ public final class SocketTransport implements Transport {
             }
         }
         int turn = turns.getOrDefault(call.address(), 0);
-        exchange.reply().onFailure(failure -> turns.merge(call.address(), turn + 1, Math::max));
+        exchange.reply().onFailure(_ -> turns.merge(call.address(), turn + 1, Math::max));
         SocketConnection connection = new SocketConnection(call.address(), turn, tls, connectTimeoutMs, timers);
         connections.add(new Open(call.address(), credentials, connection));
         connection.offer(exchange);

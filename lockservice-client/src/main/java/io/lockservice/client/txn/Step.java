@@ -172,7 +172,7 @@ public final class Step<T> {
     public static <T> Step<T> committedBy(Committer committer) {
         return new Step<>(
                 new JsonObject(),
-                result -> {
+                _ -> {
                     throw new IllegalStateException("only its committer knows the result of this step");
                 },
                 committer);
@@ -214,7 +214,7 @@ public final class Step<T> {
     }
 
     private static Step<Void> stepWithoutResult(JsonObject json) {
-        return new Step<>(json, result -> null, null);
+        return new Step<>(json, _ -> null, null);
     }
 
     private static Stat requireStat(NodeApi.Result result) {

@@ -62,7 +62,7 @@ final class Deployments implements Candidate {
         current = begun;
         // Deploy on the candidacy's context. The new verticle is then a child of the candidacy's own verticle, which
         // Vert.x undeploys after its children.
-        context.runOnContext(here -> deploy(begun));
+        context.runOnContext(_ -> deploy(begun));
         // An interrupt means that the leadership has ended. revoked() then undeploys what is being deployed.
         try {
             Await.result(begun.id);
@@ -157,7 +157,7 @@ final class Deployments implements Candidate {
          * Called when an instance is undeployed: by the election, because another instance failed to start, or by other code.
          */
         void undeploying() {
-            id.onSuccess(deployed -> {
+            id.onSuccess(_ -> {
                 if (!ending && gone.compareAndSet(false, true)) {
                     // Resign: a leader without its verticle would keep all other candidates from running theirs.
                     onGone.run();
@@ -170,7 +170,7 @@ final class Deployments implements Candidate {
          * stopped. Never fails.
          */
         Future<Void> end() {
-            return id.transform((deployed, failure) -> {
+            return id.transform((deployed, _) -> {
                 Future<Void> asked = deployed == null
                         ? Future.succeededFuture()
                         : context.owner().undeploy(deployed);
@@ -181,7 +181,7 @@ final class Deployments implements Candidate {
                                     other);
                             return Future.succeededFuture();
                         })
-                        .compose(undeployed -> Future.join(instances.stream()
+                        .compose(_ -> Future.join(instances.stream()
                                 .map(each -> each.end(deployed != null))
                                 .toList()))
                         .mapEmpty();
@@ -219,7 +219,7 @@ final class Deployments implements Candidate {
                 startedIn = here;
                 start = begun.future();
             }
-            return called(() -> inner.deploy(here)).onComplete((done, failure) -> begun.complete(null, failure));
+            return called(() -> inner.deploy(here)).onComplete((_, failure) -> begun.complete(null, failure));
         }
 
         @Override
@@ -236,7 +236,7 @@ final class Deployments implements Candidate {
                 }
                 stopping = true;
             }
-            return called(() -> inner.undeploy(here)).onComplete((done, failure) -> {
+            return called(() -> inner.undeploy(here)).onComplete((_, failure) -> {
                 if (failure != null) {
                     LOG.log(
                             System.Logger.Level.WARNING,
@@ -276,11 +276,11 @@ final class Deployments implements Candidate {
             if (begun == null || here == null) {
                 return Future.succeededFuture();
             }
-            return begun.transform((done, failure) -> {
+            return begun.transform((_, failure) -> {
                 if (failure != null) {
                     return Future.succeededFuture();
                 }
-                here.runOnContext(again -> stop(here));
+                here.runOnContext(_ -> stop(here));
                 return stopped.future();
             });
         }

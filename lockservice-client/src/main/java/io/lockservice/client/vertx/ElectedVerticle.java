@@ -125,7 +125,7 @@ public final class ElectedVerticle {
      * client cannot release the lock, and the next leader has to wait for this instance's lease to expire.
      */
     public Future<Void> undeploy() {
-        return election.shutdown().transform(down -> {
+        return election.shutdown().transform(_ -> {
             String id = closeHookDeploymentId;
             return id == null || !vertx.deploymentIDs().contains(id)
                     ? Future.succeededFuture()
@@ -140,9 +140,9 @@ public final class ElectedVerticle {
     private Future<Void> endCandidacy(Vertx closing) {
         deployments.abandonDeployment();
         Promise<Void> ended = Promise.promise();
-        long timer = closing.setTimer(
-                SHUTDOWN_TIMEOUT_MS, late -> deployments.idle().onComplete(stopped -> ended.tryComplete()));
-        election.shutdown().onComplete(down -> {
+        long timer =
+                closing.setTimer(SHUTDOWN_TIMEOUT_MS, _ -> deployments.idle().onComplete(_ -> ended.tryComplete()));
+        election.shutdown().onComplete(_ -> {
             closing.cancelTimer(timer);
             ended.tryComplete();
         });

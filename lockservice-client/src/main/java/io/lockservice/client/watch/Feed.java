@@ -293,8 +293,8 @@ final class Feed {
                 isBusy = true;
                 // compose() turns anything that is thrown into a failure.
                 Future.succeededFuture()
-                        .compose(ignored -> take(call.read(reply)))
-                        .onComplete((done, failure) -> taken(failure));
+                        .compose(_ -> take(call.read(reply)))
+                        .onComplete((_, failure) -> taken(failure));
             }
         }
     }
@@ -343,7 +343,7 @@ final class Feed {
                 events.add(event);
             }
         }
-        return deliver(events, reply).compose(ignored -> resumed());
+        return deliver(events, reply).compose(_ -> resumed());
     }
 
     private Future<Void> deliver(List<WatchEvent> events, Raw<EventApi.Events> reply) {
@@ -417,7 +417,7 @@ final class Feed {
             awaited.fail(failure);
         }
         inListenersThread(() -> tell(listeners, listener -> listener.interrupted(failure)))
-                .onComplete(told -> {
+                .onComplete(_ -> {
                     if (!isClosed) {
                         pause = loop.after(pauseMs(failure, isUsual), this::next);
                     }

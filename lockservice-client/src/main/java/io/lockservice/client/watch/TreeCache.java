@@ -203,8 +203,7 @@ public final class TreeCache implements AutoCloseable {
             // event will come. To avoid waiting forever, reload when a batch is empty or the periodic reload is due.
             return batch.events().isEmpty() || isReloadDue ? loadTree() : Future.succeededFuture();
         }
-        return publishUpdate(next, batch.revision())
-                .compose(notified -> isReloadDue ? loadTree() : Future.succeededFuture());
+        return publishUpdate(next, batch.revision()).compose(_ -> isReloadDue ? loadTree() : Future.succeededFuture());
     }
 
     private Future<Void> publishUpdate(PendingTreeState next, long batchRevision) {
@@ -249,7 +248,7 @@ public final class TreeCache implements AutoCloseable {
                     loading.loadedNothing(new Raw<>(failure, refusal).revision());
                     return Future.succeededFuture();
                 })
-                .map(loaded -> {
+                .map(_ -> {
                     pendingState = loading;
                     long reloadMs = Math.max(MIN_RELOAD_INTERVAL_MS, loading.loadedBytes() / MAX_RELOAD_BYTES_PER_MS);
                     nextReloadAtNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(reloadMs);

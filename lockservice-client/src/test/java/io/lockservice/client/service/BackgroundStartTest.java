@@ -64,7 +64,7 @@ class BackgroundStartTest extends ServiceFixture {
         other.write(name + "/size", "3");
         other.register("wanted", HERE);
         Registration own = starting.register("late", HERE, InstanceOption.down("starting"));
-        CompletableFuture<Void> unused = own.reportUp();
+        var _ = own.reportUp();
         List<Subscription> watches = List.of(
                 starting.watch(
                         name + "/size",

@@ -119,7 +119,7 @@ class FencesTest {
         CellTransaction transaction = own.transaction().fencedBy(all).write(FILE + "-2", "1");
         program.network(hasArrived ? ReplicaMode.DEAF : ReplicaMode.SILENT);
         WriteOption again = WriteOption.repeating(unknown(() -> own.write(FILE, "1", fencedBy(all))));
-        var unused = unknown(transaction::commit);
+        var _ = unknown(transaction::commit);
         program.network(ReplicaMode.UP);
         lose(all, LOCKS.get(0));
         assertTrue(program.isLocked(LOCKS.get(2)));

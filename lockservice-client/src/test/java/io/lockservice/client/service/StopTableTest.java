@@ -98,11 +98,11 @@ class StopTableTest {
             lock = NAME + "/shards/0";
             var shards = program.get(() -> service.ownShards(NAME, 1, (shard, hold) -> work(hold, checks)));
             return () -> {
-                var unused = shards.setWeight(0);
+                var _ = shards.setWeight(0);
             };
         }
         if (holder == Holder.BLOCK) {
-            var unused = program.begin(() -> {
+            var _ = program.begin(() -> {
                 try (Hold hold = service.lock(NAME)) {
                     work(hold, checks);
                 }
@@ -124,7 +124,7 @@ class StopTableTest {
 
     /** The first step of the starter's shutdown. */
     private void resignInSpring(Holder holder, Runnable resign) {
-        var unused = ServiceParts.endElected(service);
+        var _ = ServiceParts.endElected(service);
         if (holder == Holder.BEAN) {
             resign.run();
         }

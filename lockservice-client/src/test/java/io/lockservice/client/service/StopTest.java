@@ -111,7 +111,7 @@ class StopTest {
         if (end == End.CANCEL) {
             candidacy.cancel(true);
         } else {
-            var unused = beginToClose();
+            var _ = beginToClose();
         }
     }
 
@@ -383,7 +383,7 @@ class StopTest {
     @ValueSource(booleans = {false, true})
     void aBlockThatLosesItsLockDuringAStopFails(boolean isForced) {
         Hold hold = program.get(() -> own.lock(NAME));
-        var unused = beginToClose();
+        var _ = beginToClose();
         if (isForced) {
             program.forceRelease(NAME);
         } else {

@@ -71,7 +71,7 @@ class ViewsTest extends ServiceFixture {
         List.copyOf(client.sessions()).forEach(cell::expire);
         before.waitLost();
         cell.stop(1);
-        CompletableFuture<Void> unused = instance.reportUp();
+        var _ = instance.reportUp();
         until("the outage is reported", () -> !connected.get());
         cell.restart(1);
         cell.awaitReady();

@@ -136,7 +136,7 @@ final class Holding {
             waitsForInterrupt = false;
             try {
                 finishStep();
-                var unused = writes();
+                var _ = writes();
             } finally {
                 isWorking = false;
             }

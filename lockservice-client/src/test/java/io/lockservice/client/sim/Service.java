@@ -106,7 +106,7 @@ final class Service {
         isClosing = true;
         boolean isSpring = program.random.percent(50);
         if (isSpring) {
-            var unused = ServiceParts.endElected(api);
+            var _ = ServiceParts.endElected(api);
             program.client.loop().execute(() -> isResigning = true);
         }
         ProgramThread closer = program.start(isSpring ? program.random.timeMs(30_000) : 0, thread -> {

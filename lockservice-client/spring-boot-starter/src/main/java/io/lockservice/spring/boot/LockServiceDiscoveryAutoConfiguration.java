@@ -41,7 +41,7 @@ class LockServiceDiscoveryAutoConfiguration {
      */
     @Bean
     static BeanFactoryPostProcessor lockServiceLoadBalancerDefaults(ConfigurableEnvironment environment) {
-        return beans -> environment
+        return _ -> environment
                 .getPropertySources()
                 .addLast(new MapPropertySource(
                         "lockserviceDefaults", Map.of("spring.cloud.loadbalancer.cache.ttl", "1s")));

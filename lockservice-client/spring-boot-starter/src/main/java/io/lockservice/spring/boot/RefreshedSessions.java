@@ -41,7 +41,7 @@ final class RefreshedSessions implements BeanPostProcessor {
                             .equals(beans.getBeanDefinition(creating.getFirst()).getScope())) {
                 Optional.ofNullable(owned.remove(creating.getFirst()))
                         .ifPresent(former -> former.forEach(Session::close));
-                injected.computeIfAbsent(creating.getFirst(), unused -> new CopyOnWriteArrayList<>())
+                injected.computeIfAbsent(creating.getFirst(), _ -> new CopyOnWriteArrayList<>())
                         .add(session);
             }
         } else {

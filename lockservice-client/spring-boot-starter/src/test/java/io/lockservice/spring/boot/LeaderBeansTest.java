@@ -180,7 +180,7 @@ class LeaderBeansTest {
             service.write(instances.directory + "/position", "7", WriteOption.fencedBy(hold));
             instances.diary.add("a has saved");
         };
-        var unused = kind.equals("shards")
+        var _ = kind.equals("shards")
                 ? service.async().ownShards(instances.directory + "/queues", 1, (shard, hold) -> work.lead(hold))
                 : service.async().startCandidacy(instances.leadership, work);
         instances.expect("database starts", "a works");

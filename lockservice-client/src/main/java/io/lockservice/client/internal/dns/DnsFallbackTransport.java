@@ -201,8 +201,8 @@ public final class DnsFallbackTransport implements Transport {
             if (ways.hasNext() && !found.future().isComplete() && !isClosed) {
                 String way = ways.next();
                 Future<Void> reached =
-                        byIp.reach(way, address.port()).onSuccess(done -> loop.execute(() -> found.tryComplete(way)));
-                loop.within(LEAD_MS, reached).onComplete(over -> reachNext(ways, found));
+                        byIp.reach(way, address.port()).onSuccess(_ -> loop.execute(() -> found.tryComplete(way)));
+                loop.within(LEAD_MS, reached).onComplete(_ -> reachNext(ways, found));
             }
         }
 

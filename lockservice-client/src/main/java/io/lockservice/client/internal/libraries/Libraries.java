@@ -105,7 +105,7 @@ public final class Libraries {
         }
         Throwable error = causes(failure)
                 .filter(LinkageError.class::isInstance)
-                .reduce((outer, inner) -> inner)
+                .reduce((_, inner) -> inner)
                 .orElse(failure);
         String failed = "The lockservice " + user + " cannot use the libraries on the class path (" + error
                 + Jar.involvedIn(error) + "). ";

@@ -115,7 +115,7 @@ public final class SessionKeeper {
 
     /** Opens no session any more, but renews the present one until {@code due} is complete, and closes it then. */
     public Future<Void> closeWhen(Future<Void> due) {
-        return close(last -> due);
+        return close(_ -> due);
     }
 
     private Future<Void> close(Function<Session, Future<Void>> due) {
@@ -128,7 +128,7 @@ public final class SessionKeeper {
         if (last == null) {
             done.complete();
         } else {
-            due.apply(last).compose(ignored -> last.shutdownWithinLease()).onComplete(done);
+            due.apply(last).compose(_ -> last.shutdownWithinLease()).onComplete(done);
         }
         return done.future();
     }

@@ -31,7 +31,7 @@ public final class ChannelTransport implements Transport {
     private final Transport http;
     // Only a few entries, because a client knows few replicas.
     private final Map<Address, ReplicaConnection> routes = new HashMap<>();
-    private volatile Function<Address, Future<?>> leave = address -> Future.succeededFuture();
+    private volatile Function<Address, Future<?>> leave = _ -> Future.succeededFuture();
     private boolean closed;
 
     /**

@@ -165,7 +165,7 @@ final class ReplicaConnection implements ClientChannel.Owner {
 
     @Override
     public void draining(ClientChannel old) {
-        leave.get().onComplete(left -> loop.execute(() -> old.retire("is stopping")));
+        leave.get().onComplete(_ -> loop.execute(() -> old.retire("is stopping")));
     }
 
     @Override

@@ -41,7 +41,7 @@ final class WebSocketDialer implements Dialer {
         Frames frames = new Frames(listener);
         socket.frameHandler(frame -> loop.execute(() -> frames.take(frame)));
         socket.exceptionHandler(cause -> loop.execute(() -> trouble(cause, listener)));
-        socket.closeHandler(ignored -> loop.execute(() -> closed(socket, listener)));
+        socket.closeHandler(_ -> loop.execute(() -> closed(socket, listener)));
         socket.connect(options(address, authorization))
                 .onComplete((opened, failure) -> loop.execute(() -> {
                     if (failure != null) {

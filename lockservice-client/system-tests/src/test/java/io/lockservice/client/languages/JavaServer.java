@@ -35,7 +35,7 @@ record JavaServer(LockService cell, Path gate) {
             cell.close();
             requests.shutdown();
             try {
-                boolean unused = requests.awaitTermination(1, TimeUnit.MINUTES);
+                var _ = requests.awaitTermination(1, TimeUnit.MINUTES);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

@@ -31,7 +31,7 @@ final class LockctlHolder implements AutoCloseable {
                 "-c",
                 "echo holds; exec sleep infinity");
         process = Programs.start(command, log);
-        var unused = process.onExit().thenRun(() -> {
+        var _ = process.onExit().thenRun(() -> {
             if (!isClosed) {
                 tally.lost(Kind.JAVA, lock);
             }

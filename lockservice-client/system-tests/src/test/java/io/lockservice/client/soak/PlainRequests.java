@@ -33,18 +33,17 @@ final class PlainRequests implements AutoCloseable {
     }
 
     private void repeat(HttpRequest request) {
-        var unused = timer.scheduleWithFixedDelay(() -> send(request), 0, EVERY_MS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(() -> send(request), 0, EVERY_MS, TimeUnit.MILLISECONDS);
     }
 
     private void send(HttpRequest request) {
         long startNanos = System.nanoTime();
-        var unused = http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                .whenComplete((reply, failure) -> {
-                    tally.ended(request.method(), startNanos);
-                    if (failure != null || reply.statusCode() != 200) {
-                        tally.error(Kind.HTTP, request.method() + " " + (failure != null ? failure : reply.body()));
-                    }
-                });
+        var _ = http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).whenComplete((reply, failure) -> {
+            tally.ended(request.method(), startNanos);
+            if (failure != null || reply.statusCode() != 200) {
+                tally.error(Kind.HTTP, request.method() + " " + (failure != null ? failure : reply.body()));
+            }
+        });
     }
 
     @Override

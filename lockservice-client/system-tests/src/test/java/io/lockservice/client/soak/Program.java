@@ -95,7 +95,7 @@ final class Program {
                 throw stuck;
             }
         };
-        var unused = thread.scheduleWithFixedDelay(reporting, phaseMs % everyMs, everyMs, TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(reporting, phaseMs % everyMs, everyMs, TimeUnit.MILLISECONDS);
     }
 
     CompletableFuture<?> listAndLock() {

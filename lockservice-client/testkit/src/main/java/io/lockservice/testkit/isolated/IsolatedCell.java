@@ -47,7 +47,7 @@ public final class IsolatedCell implements TestCell {
         if (known != null && ServiceParts.of(known).orElseThrow().isClosed()) {
             services.remove(name);
         }
-        return services.computeIfAbsent(name, made -> {
+        return services.computeIfAbsent(name, _ -> {
             SessionOptions sessions = SessionOptions.named(name).withLeaseMs(lease.toMillis());
             LockServiceClient client = cell.client(name);
             // The threads for listeners take this loader. The kit restores the caller's afterwards.

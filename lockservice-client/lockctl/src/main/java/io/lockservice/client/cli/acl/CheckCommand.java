@@ -81,8 +81,8 @@ public final class CheckCommand extends CellCommand {
         Map<String, Map<String, List<Integer>>> replicas = new TreeMap<>();
         for (AclApi.Check check : all.checks()) {
             for (Map.Entry<String, String> hash : check.hashes().entrySet()) {
-                replicas.computeIfAbsent(hash.getKey(), key -> new LinkedHashMap<>())
-                        .computeIfAbsent(hash.getValue(), value -> new ArrayList<>())
+                replicas.computeIfAbsent(hash.getKey(), _ -> new LinkedHashMap<>())
+                        .computeIfAbsent(hash.getValue(), _ -> new ArrayList<>())
                         .add(check.replica());
             }
         }

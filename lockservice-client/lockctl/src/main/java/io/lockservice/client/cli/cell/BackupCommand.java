@@ -55,7 +55,7 @@ public final class BackupCommand extends CellCommand {
             bytes = new BackupDownload(shell(), client, progress)
                     .into(
                             Channels.newOutputStream(part.channel()),
-                            failure -> part.channel().truncate(0));
+                            _ -> part.channel().truncate(0));
             part.finish();
         } catch (IOException e) {
             throw notWritten(e);

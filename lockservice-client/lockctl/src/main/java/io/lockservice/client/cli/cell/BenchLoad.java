@@ -79,7 +79,7 @@ final class BenchLoad {
         for (int i = 0; i < clients; i++) {
             ready.add(operation(directory + "/" + workload + "-" + i));
         }
-        Future.join(ready).onComplete((all, failure) -> {
+        Future.join(ready).onComplete((_, failure) -> {
             if (failure != null) {
                 result.fail(failure);
                 return;
@@ -99,8 +99,7 @@ final class BenchLoad {
             case READ ->
                 client.call(write)
                         .future()
-                        .map(written ->
-                                () -> client.call(NodeApi.readFile(name)).future());
+                        .map(_ -> () -> client.call(NodeApi.readFile(name)).future());
         };
     }
 
@@ -119,7 +118,7 @@ final class BenchLoad {
             }
             return;
         }
-        operation.get().onComplete((done, failure) -> {
+        operation.get().onComplete((_, failure) -> {
             long nowNanos = loop.nanoTime();
             boolean counts = startNanos - beginNanos >= 0;
             if (failure == null) {

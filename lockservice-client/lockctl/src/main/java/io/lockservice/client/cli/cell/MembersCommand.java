@@ -104,7 +104,7 @@ public final class MembersCommand extends CellCommand {
             shell().show(
                             client,
                             reason.on(CellApi.addReplica(id, host, bus, http, observer)),
-                            accepted -> console().line(done));
+                            _ -> console().line(done));
             return ExitStatus.DONE;
         }
     }
@@ -133,7 +133,7 @@ public final class MembersCommand extends CellCommand {
             shell().show(
                             client,
                             reason.on(CellApi.promoteReplica(id)),
-                            accepted -> console().line(done));
+                            _ -> console().line(done));
             return ExitStatus.DONE;
         }
     }
@@ -163,7 +163,7 @@ public final class MembersCommand extends CellCommand {
             shell().show(
                             client,
                             reason.on(CellApi.demoteReplica(id)),
-                            accepted -> console().line(done));
+                            _ -> console().line(done));
             return ExitStatus.DONE;
         }
     }
@@ -199,7 +199,7 @@ public final class MembersCommand extends CellCommand {
             shell().show(
                             client,
                             reason.on(CellApi.removeReplica(id, force)),
-                            accepted -> console().line(done));
+                            _ -> console().line(done));
             return ExitStatus.DONE;
         }
     }

@@ -109,7 +109,7 @@ final class HoldOptions {
     /** How much of a lease the command needs to stop. */
     LongUnaryOperator stopMarginMs() {
         long termMs = margins().termMs();
-        return leaseMs -> termMs;
+        return _ -> termMs;
     }
 
     LockOptions lock() {

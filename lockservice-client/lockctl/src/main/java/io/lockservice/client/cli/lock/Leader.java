@@ -49,7 +49,7 @@ final class Leader implements Campaign.Work {
             loop.execute(() -> turn.term()
                     .lock()
                     .releaseAtLast()
-                    .onComplete(ignored -> turn.end().complete(true, failure)));
+                    .onComplete(_ -> turn.end().complete(true, failure)));
         }
     }
 

@@ -73,7 +73,7 @@ public final class ReleaseCommand extends CellCommand {
                 shell(),
                 client,
                 given,
-                session -> reason.on(SessionApi.closeSession(session, 0)).map(done -> released));
+                session -> reason.on(SessionApi.closeSession(session, 0)).map(_ -> released));
     }
 
     private int takeAway(LockServiceClient client, String name) throws InterruptedException {

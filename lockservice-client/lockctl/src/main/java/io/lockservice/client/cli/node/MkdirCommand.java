@@ -36,7 +36,7 @@ public final class MkdirCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         for (String name : names) {
-            shell().show(client, NodeApi.makeDirectory(named(name), parents, false), made -> {});
+            shell().show(client, NodeApi.makeDirectory(named(name), parents, false), _ -> {});
         }
         return ExitStatus.DONE;
     }

@@ -180,7 +180,7 @@ public final class GuardedProgram {
 
     private Stop beginStop() {
         stopped = true;
-        return new Stop(processes, guard, loop, margins, console == null ? unheard -> {} : console::note);
+        return new Stop(processes, guard, loop, margins, console == null ? _ -> {} : console::note);
     }
 
     private Process launch() {

@@ -72,7 +72,7 @@ final class Processes {
         Map<ProcessHandle, Long> marked = new HashMap<>();
         ProcessHandle.allProcesses().forEach(each -> {
             long parent = each.parent().map(ProcessHandle::pid).orElse(0L);
-            children.computeIfAbsent(parent, none -> new ArrayList<>()).add(each);
+            children.computeIfAbsent(parent, _ -> new ArrayList<>()).add(each);
             ProcessState state = ProcessState.of(each);
             boolean isAdopted = ADOPTS && parent == SELF.pid() && !strangers.contains(each);
             // Older processes are left alone: reading the environment of one that hangs in the kernel would hang, too.

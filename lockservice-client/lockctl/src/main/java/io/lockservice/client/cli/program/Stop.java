@@ -64,7 +64,7 @@ final class Stop {
             return mustHurry() || processes.haveEnded();
         };
         if (!await(Math.min(startMs + ONE_REQUEST_MS, lastCallMs), isOver) && StopSignal.RECEIVED.isDone()) {
-            SignalHandlers.handle("INT", number -> isUrged = true);
+            SignalHandlers.handle("INT", _ -> isUrged = true);
         }
         if (startMs + QUIET_MS < lastCallMs && !await(startMs + QUIET_MS, isOver)) {
             String note = "waiting up to " + Durations.text(margins.stopMs()) + " for the command to stop";

@@ -51,7 +51,7 @@ public final class StopSignal {
     public static void includeFatalSignals() {
         FATAL.forEach(name -> SignalHandlers.handle(name, number -> System.exit(Signals.STATUS_BASE + number)));
         // USR2 must not stop this process, because Flight Recorder sends it all the time.
-        SignalHandlers.handle("USR2", number -> {});
+        SignalHandlers.handle("USR2", _ -> {});
     }
 
     /** Lets Ctrl-C kill the process after all actions. If it exited with a status, bash would go on with its script or loop. */

@@ -220,7 +220,7 @@ public final class DrainCommand extends CellCommand {
         ApiCall<ServiceApi.Undrained> call = undo
                 ? ServiceApi.undrainInstance(instance.service(), instance.id())
                 : ServiceApi.drainInstance(instance.service(), instance.id(), "", absent)
-                        .map(done -> new ServiceApi.Undrained(true, ""));
+                        .map(_ -> new ServiceApi.Undrained(true, ""));
         return client.call(reason.on(call)).future();
     }
 

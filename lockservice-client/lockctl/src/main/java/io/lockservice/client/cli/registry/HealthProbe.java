@@ -143,7 +143,7 @@ final class HealthProbe {
     private String ask(InetAddress address, CompletableFuture<String> outcome) {
         try (Socket socket = new Socket()) {
             // Only this ends a reply that trickles in.
-            CompletableFuture<String> unused = outcome.whenComplete((problem, late) -> close(socket));
+            var _ = outcome.whenComplete((_, _) -> close(socket));
             socket.connect(new InetSocketAddress(address, port));
             int status = request == null ? HttpURLConnection.HTTP_OK : status(secured(socket), request);
             if (HealthyReply.is(status)) {

@@ -149,7 +149,7 @@ final class RegisteredProgram implements AutoCloseable {
         shell.console().note("draining for " + Durations.text(options.drainMs()) + ", then stopping the command");
         Await.quietly("draining the instance", registered.report(Health.draining("stopping")), shell.goodbyeMs());
         try {
-            boolean unused = ended.await(options.drainMs(), TimeUnit.MILLISECONDS);
+            var _ = ended.await(options.drainMs(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -85,7 +85,7 @@ final class AllServices {
         return client.loop()
                 .call(() -> isFollowing
                         ? Future.<Void>succeededFuture()
-                        : watch.start().compose(started -> update()).onSuccess(read -> {
+                        : watch.start().compose(_ -> update()).onSuccess(_ -> {
                             isFollowing = true;
                             client.loop().after(GAP_MS, this::poll);
                         }));
@@ -105,7 +105,7 @@ final class AllServices {
             client.loop().after(GAP_MS, this::poll);
             return;
         }
-        update().onComplete((done, failure) -> {
+        update().onComplete((_, failure) -> {
             long gapMs = Math.max(GAP_MS, GAP_FACTOR * Loop.ceilMs(client.loop().nanoTime() - startNanos));
             if (failure == null) {
                 outage.resumed();
@@ -155,7 +155,7 @@ final class AllServices {
         int end = Math.min(size, names.size());
         Promise<Void> done = Promise.promise();
         batch(names.subList(0, end), into)
-                .compose(read -> inBatches(names.subList(end, names.size()), size, into))
+                .compose(_ -> inBatches(names.subList(end, names.size()), size, into))
                 // Each step ends in a turn of its own, so that thousands of them do not fill the stack.
                 .onComplete(result -> client.loop().execute(() -> done.handle(result)));
         return done.future();

@@ -126,9 +126,9 @@ final class FileTemplate {
                 Map.of("up", List.of(new ServiceInstance("up", "a", sample, "")), "down", List.of());
         Map<String, Map<String, String>> directories = new HashMap<>();
         names(Kind.DIRECTORY).forEach(name -> directories.put(name, Map.of("name", "value")));
-        render(new TemplateData(services, files, all, directories, host -> List.of()), note -> {});
-        render(new TemplateData(services, Map.of(), all, Map.of(), host -> List.of()), note -> {});
-        render(new TemplateData(Map.of(), files, Map.of(), directories, host -> List.of()), note -> {});
+        render(new TemplateData(services, files, all, directories, _ -> List.of()), _ -> {});
+        render(new TemplateData(services, Map.of(), all, Map.of(), _ -> List.of()), _ -> {});
+        render(new TemplateData(Map.of(), files, Map.of(), directories, _ -> List.of()), _ -> {});
         lastFiles.clear();
     }
 

@@ -55,7 +55,7 @@ final class TemplateSources {
         for (String name : template.names(Kind.SERVICE)) {
             if (!services.containsKey(name)) {
                 Service service = shell.await(registry.resolve(name));
-                service.addListener(change -> changes.release());
+                service.addListener(_ -> changes.release());
                 services.put(name, service);
             }
         }
@@ -125,7 +125,7 @@ final class TemplateSources {
     }
 
     private FileCopy copy(String name) {
-        return copies.computeIfAbsent(name, first -> new FileCopy(client, name, changes::release));
+        return copies.computeIfAbsent(name, _ -> new FileCopy(client, name, changes::release));
     }
 
     private FileCopy loaded(String name) throws InterruptedException {
@@ -144,7 +144,7 @@ final class TemplateSources {
 
     private void followHosts() {
         if (template.uses(Kind.IP_AND_PORT)) {
-            hosts.follow(template.selected(snapshot(note -> {})).map(ServiceInstance::address));
+            hosts.follow(template.selected(snapshot(_ -> {})).map(ServiceInstance::address));
         }
     }
 }

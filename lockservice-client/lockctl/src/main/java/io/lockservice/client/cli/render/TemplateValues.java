@@ -96,7 +96,7 @@ final class TemplateValues implements Mustache.CustomContext {
 
     private List<Item> section(Placeholder wanted, @Nullable Item within, Supplier<Stream<Item>> items) {
         return sections.computeIfAbsent(
-                new Section(wanted, within), first -> items.get().collect(Collectors.toCollection(ArrayList::new)));
+                new Section(wanted, within), _ -> items.get().collect(Collectors.toCollection(ArrayList::new)));
     }
 
     private Stream<Item> members(List<ServiceInstance> instances, Placeholder wanted) {

@@ -81,7 +81,7 @@ public final class CellOptions {
         settings.put(Setting.DISCOVER_REPLICAS, Boolean.toString(!noDiscovery && !stale.isGiven()));
         return ClientProvider.options(
                 setting -> Optional.ofNullable(settings.get(setting)),
-                (setting, unusable) -> CommandFailure.usage(String.valueOf(unusable.getMessage())));
+                (_, unusable) -> CommandFailure.usage(String.valueOf(unusable.getMessage())));
     }
 
     /** Returns the variables with which another {@code lockctl} reaches the same cell in the same way. */

@@ -2,7 +2,6 @@ package io.lockservice.client.cli.shell;
 
 import io.lockservice.client.Loop;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -45,7 +44,7 @@ public final class Progress implements AutoCloseable {
         Style suitable = console.isErrorTerminal() ? Style.TERMINAL : Style.LOG;
         Progress progress = new Progress(console, quiet ? Style.NONE : suitable);
         long startNanos = clock.elapsedNanos();
-        Future<?> unused = progress.timer.scheduleWithFixedDelay(
+        var _ = progress.timer.scheduleWithFixedDelay(
                 () -> progress.show(TimeUnit.NANOSECONDS.toMillis(clock.elapsedNanos() - startNanos)),
                 POLL_INTERVAL_MS,
                 POLL_INTERVAL_MS,

@@ -92,8 +92,7 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
     private LockServiceClient forFewCalls(ClientOptions chosen) {
         LockServiceClient client = LockServiceClient.connectForFewCalls(chosen);
         client.loop()
-                .execute(() ->
-                        Thread.currentThread().setUncaughtExceptionHandler((loop, thrown) -> thrownOnLoop(thrown)));
+                .execute(() -> Thread.currentThread().setUncaughtExceptionHandler((_, thrown) -> thrownOnLoop(thrown)));
         return client;
     }
 

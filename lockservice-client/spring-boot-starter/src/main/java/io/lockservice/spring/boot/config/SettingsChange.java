@@ -167,7 +167,7 @@ final class SettingsChange {
         for (int known = 0; known < keys.size(); ) {
             known = keys.size();
             placeholders.forEach(
-                    (key, used) -> used.stream().filter(this::touches).forEach(unused -> add(key)));
+                    (key, used) -> used.stream().filter(this::touches).forEach(_ -> add(key)));
         }
     }
 

@@ -103,7 +103,7 @@ final class SettingsWatcher implements SmartLifecycle {
         }
 
         void follow() {
-            watches.forEach(watch -> watch.start().onSuccess(ready -> changed.release()));
+            watches.forEach(watch -> watch.start().onSuccess(_ -> changed.release()));
             try {
                 for (int failures = 0; awaitWork(failures); ) {
                     failures = readAndHandOver(failures + 1) ? 0 : failures + 1;
@@ -114,7 +114,7 @@ final class SettingsWatcher implements SmartLifecycle {
         }
 
         private boolean awaitWork(int failures) throws InterruptedException {
-            boolean unused = changed.tryAcquire(
+            var _ = changed.tryAcquire(
                     failures == 0 ? READ_ANYWAY_MS : client.retries().pauseMs(failures), TimeUnit.MILLISECONDS);
             changed.drainPermits();
             return run == this;
@@ -145,7 +145,7 @@ final class SettingsWatcher implements SmartLifecycle {
             } finally {
                 taking.unlock();
                 // Only the application's code interrupts this thread, and that must not end it.
-                boolean unused = Thread.interrupted();
+                var _ = Thread.interrupted();
             }
             return true;
         }

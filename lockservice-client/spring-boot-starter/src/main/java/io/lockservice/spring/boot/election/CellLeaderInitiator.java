@@ -68,7 +68,7 @@ public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
 
     public CellLeaderInitiator(
             String role, Settings settings, ConfigurableApplicationContext application, RunningTasks tasks) {
-        super(key -> {
+        super(_ -> {
             throw new IllegalStateException("the election of " + role + " uses no LockRegistry");
         });
         this.role = role;

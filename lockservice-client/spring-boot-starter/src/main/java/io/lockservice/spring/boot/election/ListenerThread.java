@@ -83,7 +83,7 @@ final class ListenerThread {
         while (reached.getCount() > 0 && System.nanoTime() - endNanos < 0 && worker != null) {
             relieve();
             try {
-                boolean unused = reached.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
+                var _ = reached.await(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 isInterrupted = true;
             }

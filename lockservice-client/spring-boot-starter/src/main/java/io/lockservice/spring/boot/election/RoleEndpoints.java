@@ -127,12 +127,11 @@ final class RoleEndpoints {
     }
 
     private void enter() {
-        busy.computeIfAbsent(Thread.currentThread(), thread -> new AtomicInteger())
-                .incrementAndGet();
+        busy.computeIfAbsent(Thread.currentThread(), _ -> new AtomicInteger()).incrementAndGet();
     }
 
     private void leave() {
-        busy.computeIfPresent(Thread.currentThread(), (thread, depth) -> depth.decrementAndGet() == 0 ? null : depth);
+        busy.computeIfPresent(Thread.currentThread(), (_, depth) -> depth.decrementAndGet() == 0 ? null : depth);
     }
 
     /** A handler that waits for the hand-over cannot end before it. */

@@ -11,7 +11,7 @@ public final class OwnBeans {
     private OwnBeans() {}
 
     public static <T> List<T> of(ConfigurableApplicationContext context, Class<T> type) {
-        return of(context.getBeanFactory(), type, name -> true);
+        return of(context.getBeanFactory(), type, _ -> true);
     }
 
     /** Only those that the context closes. Any other may be shared with further contexts. */
