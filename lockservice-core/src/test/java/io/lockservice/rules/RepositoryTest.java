@@ -47,11 +47,12 @@ final class RepositoryTest {
                 "tests with a condition of JUnit; use @Needs");
     }
 
-    /** Maven silently ignores a class with another name. A contract is a superclass, and {@code ConsolePictures} runs only on request. */
+    /** Maven silently ignores a class with another name. A contract is a superclass, and the other two run only on request. */
     @Test
     void everyTestClassHasANameThatMavenFinds() {
         assertNoneHas(
-                tests().filter(file -> !file.toString().matches(".*(Test|IT|Contract|ConsolePictures)\\.java")),
+                tests().filter(file ->
+                        !file.toString().matches(".*(Test|IT|Contract|ConsolePictures|StoredDataRecorder)\\.java")),
                 "^    @(Parameterized)?Test$",
                 "test classes whose names end with neither Test nor IT");
     }

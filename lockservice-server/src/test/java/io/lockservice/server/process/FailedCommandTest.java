@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.process.CellProcesses;
 import io.lockservice.process.Programs;
-import io.lockservice.process.Release;
+import io.lockservice.process.StoredData;
 import io.lockservice.process.Waiting;
 import io.lockservice.server.backup.OfflineBackup;
 import io.lockservice.server.config.ExitStatus;
@@ -42,40 +42,23 @@ final class FailedCommandTest {
     @TempDir
     private Path directory;
 
-    /** The release throws if a session waits for the lock of an ACL file, and its owner has become an operator since it was opened. */
+    /**
+     * Version 7 threw if a session waited for the lock of an ACL file, and its owner had become an operator since it was opened. The stored
+     * data is from a cell that lost its majority in that way, after the operator had written the files and acquired the lock.
+     */
     @Test
-    @Tag("releases")
     void thisProgramRevivesACellThatVersion7HasStopped() throws Exception {
+        new StoredData("80019f1f-failed-command").unpack(StoredData.KILLED, directory);
         Files.write(directory.resolve("tokens.txt"), List.of(tokenLine("operator"), tokenLine("alice")));
         try (CellProcesses cell = new CellProcesses(directory)) {
             cell.configure("security: {tokens: tokens.txt, operators: [operator]}");
-            String usual = Files.readString(directory.resolve("cell.yaml"));
-            Path promoted = Files.writeString(
-                    directory.resolve("promoted.yaml"), usual.replace("[operator]", "[operator, alice]"));
-            cell.useRelease(Release.PREVIOUS);
-            cell.start(1, promoted);
-            cell.start(2);
-            cell.start(3);
-            RetryingClient operator = client(cell, 1, "operator");
-            assertEquals(
-                    201,
-                    ask(operator, "PUT", "/v1/files/ls/local/acl/alice?parents=true", null, "alice")
-                            .status());
-            String holder = session(operator);
-            assertEquals(200, ask(operator, "PUT", ACL_LOCK, holder, "{}").status());
-            String waiter = session(client(cell, 2, "alice").staying());
-            writeFiles(operator);
-
-            byte[] wait = "{\"waitMs\":1000}".getBytes(UTF_8);
-            sendUntilAReplicaStops(cell, client(cell, 1, "alice").staying(), ACL_LOCK, waiter, wait);
-            for (int id : awaitLossOfMajority(cell)) {
-                assertTrue(cell.log(id).contains("whoever is queued has a place"), cell.log(id));
-            }
-
-            cell.killAll();
-            cell.useCurrent();
             cell.startAll();
+            RetryingClient operator = client(cell, 1, "operator");
             expectFiles(operator);
+            String holder = ask(operator, "GET", ACL_LOCK, null, "")
+                    .json()
+                    .at("/holders/0/session")
+                    .asText();
             assertEquals(200, ask(operator, "DELETE", ACL_LOCK, holder, "").status());
             for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
                 assertEquals(
@@ -244,12 +227,5 @@ final class FailedCommandTest {
     private static RetryingClient.Answer ask(
             RetryingClient client, String method, String path, @Nullable String session, String body) throws Exception {
         return client.ask(method, path, session, body.getBytes(UTF_8));
-    }
-
-    private static String session(RetryingClient client) throws Exception {
-        return ask(client, "POST", "/v1/sessions", null, "{\"leaseMs\":600000}")
-                .json()
-                .get("session")
-                .asText();
     }
 }
