@@ -45,7 +45,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The tags of the tests that only .ci/full runs. Each is the name of a part there. -->
-    <tests.parts>clients | console | day | examples | hosts | mutants | power | programs | releases | rough | slow | zookeeper</tests.parts>
+    <tests.parts>clients | console | day | examples | hosts | mutants | power | programs | rough | slow | zookeeper</tests.parts>
     <tests.left.out>long | manual | ${tests.parts}</tests.left.out>
     <!-- A build without tests also leaves out the Javadoc. -->
     <maven.test.skip>false</maven.test.skip>

@@ -84,9 +84,8 @@ const getNewest = (path, signal) => getPlain(path, signal)
 /** Returns the JSON of a resource. If there is no leader, it is what the replica itself knows, with `isStale`. */
 export const get = (path, signal) => (isLeaderless ? getStale : getNewest)(path, signal);
 
-/** The same for the `part` of something that may be large. During an upgrade, an older leader can send only the whole. */
-export const getPart = (path, part, signal) => get(`${path}${path.includes('?') ? '&' : '?'}${part}`, signal)
-    .catch(problem => (problem.code === 'replica-too-old' ? get(path, signal) : Promise.reject(problem)));
+/** The same for the `part` of something that may be large. */
+export const getPart = (path, part, signal) => get(`${path}${path.includes('?') ? '&' : '?'}${part}`, signal);
 
 /** The most entries that the console reads of one list. */
 export const MAX_ENTRIES = 100_000;

@@ -12,9 +12,6 @@ import {Pages} from './table.js';
 import {inCell, rootOf, useIsNamed} from './user.js';
 import {Change, Changes} from './versions.js';
 
-/** The version of the server with which the history begins. */
-const FIRST_VERSION = 8;
-
 /** As many as one transaction of a rollback has. */
 const ROWS = 500;
 
@@ -120,8 +117,7 @@ function Versions({cell, user, name}) {
 
 export function History({cell, user, name: asked}) {
     const name = inCell(cell, asked);
-    return html`<h1>History</h1>${(cell.oldestVersion ?? FIRST_VERSION) < FIRST_VERSION
-        ? html`<p class="empty">The cell keeps no history until an operator finishes its upgrade with <span class="name">lockctl upgrade finish</span>.</p>`
-        : name === rootOf(cell) && !user.mayReadRoot ? html`<${Elsewhere} cell=${cell} user=${user} name=${name} page="history" />`
+    return html`<h1>History</h1>${name === rootOf(cell) && !user.mayReadRoot
+        ? html`<${Elsewhere} cell=${cell} user=${user} name=${name} page="history" />`
         : html`<${Versions} cell=${cell} user=${user} name=${name} />`}`;
 }

@@ -29,7 +29,7 @@ public sealed interface BootstrapMessage {
     record Bootstrapped(Configuration configuration) implements BootstrapMessage {}
 
     /**
-     * Like {@link Blank}, but from a replica on which a backup was restored. Since version 3.
+     * Like {@link Blank}, but from a replica on which a backup was restored.
      *
      * @param incarnation see {@link Blank}
      * @param revision of the cell that was backed up
@@ -38,7 +38,7 @@ public sealed interface BootstrapMessage {
     record Restored(long incarnation, long revision, long slot) implements BootstrapMessage {}
 
     /**
-     * The address of the sender, according to its own configuration file. Since version 3.
+     * The address of the sender, according to its own configuration file.
      *
      * @param host name or address
      * @param bus port of the event bus

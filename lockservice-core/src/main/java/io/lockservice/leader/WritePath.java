@@ -75,12 +75,11 @@ final class WritePath {
         RequestId requestId = write.requestId();
         dropCallsOfPreviousProcess(requestId);
         Problem refused = refusals.find(write.key());
-        if ((refused == null && chunkScheduler.holdsBack(write))
-                || (hasOutdatedIncarnation(requestId) && host.renumber(requestId))) {
+        if (refused == null && chunkScheduler.holdsBack(write)) {
             return;
-        } else if (OLD_REQUEST_ID_REFUSAL.equals(refused)) {
-            // The sending replica was asked to resend this call under a new request id, but this retry still has the
-            // old one. Ask again, in case the first message was lost.
+        } else if (hasOutdatedIncarnation(requestId) || OLD_REQUEST_ID_REFUSAL.equals(refused)) {
+            // The sending replica must resend this call under a new request id. An earlier request for that may have
+            // been lost.
             host.renumber(requestId);
             return;
         }
@@ -189,9 +188,10 @@ final class WritePath {
             return null;
         }
         write = write == null ? chunkScheduler.remove(key) : write;
-        if (write != null && wasSkippedAsPossibleDuplicate(write, reply) && host.renumber(write.requestId())) {
-            // renumber() has asked the sending replica to resend the call under a new request id. If that message is
-            // lost, the replica will retry with the old id, so record a refusal for the old id.
+        if (write != null && wasSkippedAsPossibleDuplicate(write, reply)) {
+            // Ask the sending replica to resend the call under a new request id. If that message is lost, the replica
+            // will retry with the old id, so record a refusal for the old id.
+            host.renumber(write.requestId());
             refusals.put(key, OLD_REQUEST_ID_REFUSAL);
             return null;
         }

@@ -10,10 +10,10 @@ import java.util.List;
  * See the table of messages in {@code docs/changing/paxos.md}.
  */
 public sealed interface PaxosMessage {
-    /** Lease in messages from replicas of the first version, which do not report its length. */
+    /** The lease in a message that lacks this field, see {@link PaxosMessageCodec}. */
     long UNTOLD = 0;
 
-    /** Round of a heartbeat that needs no answer. Earlier versions answer it, which does no harm. */
+    /** Round of a heartbeat that needs no answer. */
     long NO_ROUND = 0;
 
     /** A message with a proposal number of its sender. Only these messages can change the promise of an acceptor. */

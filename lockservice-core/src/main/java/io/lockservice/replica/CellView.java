@@ -63,7 +63,7 @@ record CellView(
                 .toList();
     }
 
-    /** The leader sees for itself who answers and keeps up, also among replicas of earlier versions, which report nothing. */
+    /** The leader sees for itself who answers and keeps up. */
     private String problem(Reply.ReplicaHealth said) {
         if (leader != self || said.id() == self) {
             return said.problem();

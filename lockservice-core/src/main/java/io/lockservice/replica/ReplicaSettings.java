@@ -25,7 +25,8 @@ import io.lockservice.wire.Version;
  * @param chunkSize see {@link io.lockservice.cell.command.Command.Continue#chunkSize}
  * @param noteEveryMs the interval of {@link io.lockservice.leader.session.TimerNotes}
  * @param earlier what is known about earlier processes of this replica
- * @param version {@link Version#CURRENT}. In a simulation a replica stands in for an earlier version, and uses no later features
+ * @param version {@link Version#CURRENT}. In a simulation, a replica can stand in for an earlier version
+ * @param oldestPeer {@link Version#OLDEST_PEER}, or the same number of that earlier version
  */
 public record ReplicaSettings(
         String cell,
@@ -40,7 +41,8 @@ public record ReplicaSettings(
         int chunkSize,
         long noteEveryMs,
         EarlierProcesses earlier,
-        int version) {
+        int version,
+        int oldestPeer) {
     /** A chunk of this size takes a few milliseconds. */
     public static final int USUAL_CHUNK_SIZE = 500;
 
@@ -71,7 +73,8 @@ public record ReplicaSettings(
                 USUAL_CHUNK_SIZE,
                 USUAL_NOTE_EVERY_MS,
                 new EarlierProcesses(values.get(PAXOS_LEASE_MS), values.getInt(FILES_MAX_CONTENT_BYTES), false),
-                Version.CURRENT);
+                Version.CURRENT,
+                Version.OLDEST_PEER);
     }
 
     /** The same settings for a process that is not the first one of its replica. */
@@ -89,7 +92,8 @@ public record ReplicaSettings(
                 chunkSize,
                 noteEveryMs,
                 processes,
-                version);
+                version,
+                oldestPeer);
     }
 
     /** With these {@code values}, the leader still counts on a killed follower for this long. */
@@ -112,11 +116,12 @@ public record ReplicaSettings(
                 chunkSize,
                 noteEveryMs,
                 earlier,
-                version);
+                version,
+                oldestPeer);
     }
 
     /** The same settings for a replica that stands in for another version. */
-    public ReplicaSettings running(int other) {
+    public ReplicaSettings running(int other, int otherOldestPeer) {
         return new ReplicaSettings(
                 cell,
                 replicaId,
@@ -130,6 +135,7 @@ public record ReplicaSettings(
                 chunkSize,
                 noteEveryMs,
                 earlier,
-                other);
+                other,
+                otherOldestPeer);
     }
 }

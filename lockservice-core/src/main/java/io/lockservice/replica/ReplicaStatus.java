@@ -95,11 +95,10 @@ public record ReplicaStatus(
      *
      * @param cacheEntries number of entries that clients may have in their caches
      * @param waitingWrites number of writes that wait until clients drop cache entries
-     * @param leasesStretched whether leases may be longer than their sessions requested. Known on every replica
      */
-    public record Duties(int cacheEntries, int waitingWrites, boolean leasesStretched) {
+    public record Duties(int cacheEntries, int waitingWrites) {
         /** For a replica that does not lead and knows of no longer leases. */
-        public static final Duties NONE = new Duties(0, 0, false);
+        public static final Duties NONE = new Duties(0, 0);
     }
 
     /** For a replica that does not lead, has no heap limit, and has enough disk space. */

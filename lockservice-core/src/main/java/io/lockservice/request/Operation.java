@@ -3,7 +3,6 @@ package io.lockservice.request;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
 import io.lockservice.api.HandleId;
-import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Request;
@@ -188,12 +187,6 @@ public final class Operation {
     /** Whether the request has a name that {@linkplain Name#isLong is long}. */
     public boolean hasLongName() {
         return (name != null && name.isLong()) || (otherName != null && otherName.isLong());
-    }
-
-    /** Whether the request needs {@link io.lockservice.wire.Feature#LARGE_ZNODES}. */
-    boolean hasLargeZnode() {
-        return hasLongName()
-                || (name != null && name.isIn(Name.ZNODES) && Ledger.chars(attributes) > Ledger.MAX_ATTRIBUTE_CHARS);
     }
 
     /** The names that a recursive write reaches, or null. */

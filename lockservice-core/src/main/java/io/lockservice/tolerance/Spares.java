@@ -98,7 +98,6 @@ public final class Spares {
                 .toList();
     }
 
-    /** A leader of an earlier version tells no problems, but it tells who answers and whose disk is low. */
     private String problemOf(int id, boolean lowDisksCount) {
         Reply.ReplicaState state = voters.get(id);
         Reply.ReplicaHealth told = health.get(id);
@@ -117,7 +116,7 @@ public final class Spares {
                 .count();
     }
 
-    /** A link about which nothing is known counts as working, because earlier versions report none. */
+    /** A link about which nothing is known counts as working. */
     private boolean hears(int id, int other) {
         Reply.ReplicaHealth told = health.get(id);
         return told == null || told.links().stream().noneMatch(link -> link.from() == other && !link.isHeard());

@@ -8,7 +8,6 @@
  * <ul>
  *   <li>No other follower is up.
  *   <li>The sender or the receiver is low on disk space.
- *   <li>The sender or the receiver runs version 7.
  * </ul>
  *
  * <p>This package treats a checkpoint as bytes with a name. The package {@code checkpoint} defines its content.

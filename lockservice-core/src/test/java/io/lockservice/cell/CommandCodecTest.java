@@ -17,7 +17,6 @@ import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
-import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -100,12 +99,9 @@ class CommandCodecTest {
     }
 
     @Test
-    void earlierVersionsReadALevelAsKeysOfNoEpochUntilTheUpgradeIsFinished() {
-        WireReader in = new WireReader(CommandCodec.encode(new Command.RaiseLevel(new ClusterVersion(7, 6))));
-        WireWriter asRead =
-                new WireWriter().tag(in.tag()).tag(in.tag()).number(in.number()).number(in.number());
-        in.expectEnd();
-        assertEquals(new Command.RetireKeys(0, 0), CommandCodec.decode(asRead.toBytes()));
+    void aLevelIsAlsoReadFromTheSpareBitsInWhichOldLeadersStoredIt() {
+        byte[] old = new WireWriter().tag(1).tag(5).marked(0, 7).marked(0, 6).toBytes();
+        assertEquals(new Command.RaiseLevel(new ClusterVersion(7, 6)), CommandCodec.decode(old));
         assertEquals("030707", hex(new Command.RaiseLevel(ClusterVersion.of(7))));
     }
 

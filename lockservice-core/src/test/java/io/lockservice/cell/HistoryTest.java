@@ -153,7 +153,7 @@ final class HistoryTest {
         long second = put(A, FILE, "two");
         assertTrue(assertFailed(ProblemCode.VERSION_GONE, teams.ask(A, at(FILE, first)))
                 .detail()
-                .contains("upgrade finish"));
+                .contains("the history begins"));
 
         teams.cell.apply(new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT)));
         put(B, FILE, "three");

@@ -72,7 +72,8 @@ final class OwnersAndOperatorsTest {
         ClientCall first = new ClientCall(TestCell.file("open", "1"), OPERATOR, null, key, null);
         assertInstanceOf(Reply.Written.class, cell.call(Feature.OWNERS.rules(), first));
         long revision = cell.machine.revision();
-        assertInstanceOf(Reply.Written.class, cell.call(Feature.CHECKED_SIZES.rules(), first.withoutOperator()));
+        assertInstanceOf(
+                Reply.Written.class, cell.call(Feature.CHECKED_SIZES.rules(), RandomCommands.withoutOperator(first)));
         assertEquals(revision, cell.machine.revision());
     }
 

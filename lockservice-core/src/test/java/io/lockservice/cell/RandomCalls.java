@@ -428,7 +428,7 @@ public final class RandomCalls {
 
     private Request.Write forceRelease() {
         Name name = name();
-        return machine.level().has(Feature.FORCED_TOKENS) && oneIn(2)
+        return machine.level().has(Feature.FILES_VIEW) && oneIn(2)
                 ? new Request.ForceRelease(
                         name, List.of(sequencerOf(name).token(), sequencer().token()))
                 : new Request.ForceRelease(name);

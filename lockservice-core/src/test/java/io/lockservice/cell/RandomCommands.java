@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 
 /** Draws a log from a seed: {@link RandomCalls}, and all commands that a leader issues itself, also those that come too late. */
 public final class RandomCommands {
-    private static final int NEWEST_RULES = Feature.FORGET_KEY.rules();
 
     private final SplittableRandom random;
     private final StateMachine machine;
@@ -107,7 +106,7 @@ public final class RandomCommands {
             }
         }
         if (hasTimerNotes && oneIn(20)) {
-            return machine.level().has(Feature.TIMER_NOTES)
+            return machine.level().has(Feature.HISTORY_NOTES)
                     ? new Command.NoteTimeLeft(epoch(), timesLeft(), timesLeft())
                     : new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT));
         }
@@ -196,12 +195,26 @@ public final class RandomCommands {
         return new Command.Client(before.rules(), machine.epoch(), before.requestId(), before.call());
     }
 
+    /** The call as old leaders logged it under rules without operators. */
+    static ClientCall withoutOperator(ClientCall call) {
+        return new ClientCall(
+                call.request(),
+                ClientCall.nameOf(call.principal()),
+                call.session(),
+                call.idempotency(),
+                call.sequencer(),
+                call.handle(),
+                call.actor(),
+                call.trace(),
+                call.filesView());
+    }
+
     /** The command for a call. It has only what the log keeps of a call under its rules. */
     private Command.Client client(ClientCall call) {
         int rules = oneIn(machine.hasStrictAcls() ? 20 : 2)
-                ? 1 + random.nextInt(NEWEST_RULES)
-                : NEWEST_RULES - random.nextInt(2);
-        ClientCall logged = (Feature.OWNERS.isIn(rules) ? call : call.withoutOperator())
+                ? 1 + random.nextInt(Feature.NEWEST_RULES)
+                : Feature.NEWEST_RULES - random.nextInt(2);
+        ClientCall logged = (Feature.OWNERS.isIn(rules) ? call : withoutOperator(call))
                 .by(Feature.ACTORS.isIn(rules) ? call.actor() : "")
                 .forgetting(Feature.FORGET_KEY.isIn(rules) ? call.keyToForget() : null)
                 .withFilesView(hasFilesView && machine.level().has(Feature.FILES_VIEW) && !oneIn(3))

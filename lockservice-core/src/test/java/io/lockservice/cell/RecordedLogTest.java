@@ -39,8 +39,7 @@ final class RecordedLogTest {
             for (RecordedLog.Step step : log.steps()) {
                 Command command = step.command();
                 assertEquals(whole.apply(command), restarted.apply(command), command::toString);
-                // This includes the wording of refusals, because version 1 compares it, and a cell may return to
-                // version 1.
+                // This includes the wording of refusals, because outcomes are stored with their text.
                 assertEquals(step.digest(), whole.digest(), command::toString);
                 if (!step.checkpoint().isEmpty()) {
                     assertEquals(text(step.checkpoint()), text(TestCell.records(whole)), "the release can read it");
@@ -125,11 +124,8 @@ final class RecordedLogTest {
     private static List<RecordedLog.Step> steps() throws IOException {
         List<RecordedLog.Step> steps = new ArrayList<>();
         // A version that adds only messages writes the log of the one before.
-        int newest = Stream.of(Feature.values())
-                .filter(Feature::waitsForFinish)
-                .mapToInt(Feature::version)
-                .max()
-                .orElseThrow();
+        int newest =
+                Stream.of(Feature.values()).mapToInt(Feature::version).max().orElseThrow();
         RecordedLog.of(newest).forEach(log -> steps.addAll(log.steps()));
         return steps;
     }

@@ -16,8 +16,6 @@ import io.lockservice.cell.state.Elapsed;
 import io.lockservice.leader.step.StepBudget;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.settings.Settings;
-import io.lockservice.wire.Feature;
-import io.lockservice.wire.Version;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -54,7 +52,6 @@ final class LeadingAlone {
     private boolean full;
     private long heapLimitBytes = Long.MAX_VALUE;
     private long answeredBelow = 1;
-    private int oldestVersion = Version.CURRENT;
     private boolean held;
     private long largestCommandBytes;
 
@@ -184,11 +181,6 @@ final class LeadingAlone {
     /** Sets whether the log refuses further commands. */
     void full(boolean isFull) {
         full = isFull;
-    }
-
-    /** Sets the version of the oldest member. */
-    void oldest(int version) {
-        oldestVersion = version;
     }
 
     /** Elects another replica, which may not propose yet. */
@@ -323,14 +315,8 @@ final class LeadingAlone {
         }
 
         @Override
-        public boolean renumber(RequestId requestId) {
+        public void renumber(RequestId requestId) {
             renumbered.add(requestId);
-            return true;
-        }
-
-        @Override
-        public boolean has(Feature feature) {
-            return feature.isKnownTo(oldestVersion);
         }
 
         @Override

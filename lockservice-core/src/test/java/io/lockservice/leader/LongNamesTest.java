@@ -6,7 +6,6 @@ import static io.lockservice.leader.CachingFixture.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
@@ -22,9 +21,7 @@ import io.lockservice.api.Request;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
-import io.lockservice.request.Footprint;
 import io.lockservice.settings.Settings;
-import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,36 +74,9 @@ final class LongNamesTest {
     }
 
     @Test
-    void noLongNameGetsIntoTheLogWhileAMemberMayGoBack() {
-        leader.oldest(Feature.LARGE_ZNODES.version() - 1);
-        Name usual = TOP.child("n".repeat(Name.MAX_COMPONENT_BYTES));
-        for (Request request : List.of(
-                write(LONG),
-                delete(below(TOP, 30), false),
-                new Request.UpdateFile(TOP, null, Map.of("k", "v".repeat(9_000))),
-                new Request.Transaction(List.of(), List.of(write(usual)), List.of(new Request.GetStat(LONG, false))),
-                new Request.Transaction(
-                        List.of(new Request.Guard.Exists(LONG, false)), List.of(write(usual)), List.of()))) {
-            Problem problem = refusal(request);
-            assertEquals(ProblemCode.REPLICA_TOO_OLD, problem.code());
-            assertTrue(problem.detail().endsWith("lockctl upgrade finish"), problem.detail());
-        }
-        done(write(usual));
-        // The command that recalls a cache entry would have its name.
+    void aLongNameIsNotCached() {
         Reply read = done(new Request.Cached(new Request.GetStat(LONG, false)));
         assertFalse(assertInstanceOf(Reply.Cached.class, read).cacheable());
-    }
-
-    @Test
-    void anOlderLeaderGetsNoRequestWithALongName() {
-        for (Request request : List.of(
-                new Request.ReadFile(LONG),
-                new Request.RemoveAclRule(LONG),
-                new Request.SetAclRule(new NamedAcls(new Name(LONG + "*"), null, null, null)),
-                new Request.CheckAcls(LONG),
-                new Request.ListLocks(ROOT, 1, LONG))) {
-            assertEquals(Feature.LARGE_ZNODES, Footprint.of(request).feature());
-        }
     }
 
     @Test

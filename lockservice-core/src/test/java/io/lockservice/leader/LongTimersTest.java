@@ -43,16 +43,6 @@ final class LongTimersTest {
     }
 
     @Test
-    void aCellThatHasNotFinishedItsUpgradeCountsAgain() {
-        leader.oldest(8);
-        leader.open("s", 12_000);
-        close(60_000);
-        leader.restMs(50_000);
-        leader.changeLeader();
-        assertEndsAfter(60_000);
-    }
-
-    @Test
     void aSecondCloseOnlyBringsTheEndForward() {
         leader.open("s", 12_000);
         close(60_000);

@@ -18,7 +18,6 @@ import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.Request.CreateFile.Lifetime;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.leader.cache.CacheEntries;
-import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -269,16 +268,6 @@ final class MemoryAdmissionTest {
 
         assertEquals(ProblemCode.OVERLOADED, codeOf(leader.reply(leader.call(large))));
         assertInstanceOf(Reply.Transacted.class, told(large));
-    }
-
-    @Test
-    void aCellThatCannotDropEventsRefusesOnlyLongNames() {
-        leader.oldest(Feature.HEAP_LIMIT.version() - 1);
-        Name longName = name("d".repeat(250)).child("f".repeat(250));
-        untilFull(n -> ClientCall.of(write(longName, 1)));
-
-        assertInstanceOf(Reply.Written.class, told(write(FILE, 1)));
-        assertInstanceOf(Reply.Done.class, told(delete(longName)));
     }
 
     @Test

@@ -157,15 +157,6 @@ final class StrangersTest {
     }
 
     @Test
-    void nothingNewGetsIntoTheLogWhileAMemberMayGoBack() {
-        leader.oldest(6);
-        for (Request request :
-                List.of(new Request.CloseCell(), new Request.SetAcl(HOME, null, null, null, null, true))) {
-            assertEquals(ProblemCode.REPLICA_TOO_OLD, refusal(ask(OPERATOR, request)));
-        }
-    }
-
-    @Test
     void aTreeIsNotSetIfItsAclsWouldFillTheHeap() {
         for (int i = 0; i < 2_000; i++) {
             ask("a", write(HOME.child("f" + i)));

@@ -7,7 +7,6 @@ import io.lockservice.api.Request;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.leader.step.DutyHost;
-import io.lockservice.wire.Feature;
 
 /** A host that is certain to lead. Calls that a test does not override fail. */
 abstract class SureLeader implements DutyHost {
@@ -47,7 +46,7 @@ abstract class SureLeader implements DutyHost {
     }
 
     @Override
-    public boolean renumber(RequestId requestId) {
+    public void renumber(RequestId requestId) {
         throw new AssertionError("not expected: " + requestId);
     }
 
@@ -69,11 +68,6 @@ abstract class SureLeader implements DutyHost {
 
     @Override
     public boolean isElected() {
-        return true;
-    }
-
-    @Override
-    public boolean has(Feature feature) {
         return true;
     }
 

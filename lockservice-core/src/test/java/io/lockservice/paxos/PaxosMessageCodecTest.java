@@ -9,7 +9,6 @@ import io.lockservice.api.codec.SealedTypes;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.log.Value;
-import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
@@ -73,10 +72,10 @@ class PaxosMessageCodecTest {
     @MethodSource("messages")
     void aMessageCutShortIsRefused(PaxosMessage message) {
         byte[] whole = encode(message);
-        int firstVersion = encode(message, Version.FIRST).length;
+        int shortForm = withoutLastField(message).length;
         for (int length = 0; length < whole.length; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
-            if (length == firstVersion) {
+            if (length == shortForm) {
                 continue;
             }
             assertThrows(WireException.class, () -> PaxosMessageCodec.read(new WireReader(cut)));
@@ -102,47 +101,43 @@ class PaxosMessageCodecTest {
         assertThrows(WireException.class, () -> PaxosMessageCodec.read(new WireReader(out.toBytes())));
     }
 
-    /** Receivers of version 1 refuse any byte too many. */
-    @ParameterizedTest
-    @MethodSource("messages")
-    void aReceiverOfVersion1GetsOnlyTheFieldsThatItKnows(PaxosMessage message) {
-        byte[] firstVersion = encode(message, Version.FIRST);
+    /** The previous release sends these forms until it has received a message from this replica. */
+    @Test
+    void aMissingLastFieldIsReadAsZero() {
+        assertEquals(
+                new PaxosMessage.Accepted(NUMBER, 9, 4, PaxosMessage.UNTOLD),
+                read(withoutLastField(new PaxosMessage.Accepted(NUMBER, 9, 4, 500))));
+        assertEquals(
+                new PaxosMessage.HeartbeatAnswer(NUMBER, 9, 4, PaxosMessage.UNTOLD),
+                read(withoutLastField(new PaxosMessage.HeartbeatAnswer(NUMBER, 9, 4, 500))));
+        assertEquals(
+                new PaxosMessage.Heartbeat(NUMBER, 10, 4, 7, 0),
+                read(HexFormat.of().parseHex("08ac02020a0407")));
+    }
+
+    /** The bytes of a message without the field that may be missing, if it has such a field. */
+    private static byte[] withoutLastField(PaxosMessage message) {
+        WireWriter last = switch (message) {
+            case PaxosMessage.Accepted accepted -> new WireWriter().number(accepted.leaseMs());
+            case PaxosMessage.HeartbeatAnswer answer -> new WireWriter().number(answer.leaseMs());
+            case PaxosMessage.Heartbeat heartbeat -> new WireWriter().number(heartbeat.unsureMs());
+            default -> new WireWriter();
+        };
         byte[] whole = encode(message);
-        assertArrayEquals(firstVersion, Arrays.copyOf(whole, firstVersion.length));
-        PaxosMessage read = PaxosMessageCodec.read(new WireReader(firstVersion));
-        if (message instanceof PaxosMessage.Accepted accepted) {
-            assertEquals(
-                    new PaxosMessage.Accepted(
-                            accepted.number(), accepted.round(), accepted.slot(), PaxosMessage.UNTOLD),
-                    read);
-        } else if (message instanceof PaxosMessage.HeartbeatAnswer answer) {
-            assertEquals(
-                    new PaxosMessage.HeartbeatAnswer(
-                            answer.number(), answer.round(), answer.chosenSlot(), PaxosMessage.UNTOLD),
-                    read);
-        } else if (message instanceof PaxosMessage.Heartbeat heartbeat) {
-            assertEquals(
-                    new PaxosMessage.Heartbeat(
-                            heartbeat.number(),
-                            heartbeat.round(),
-                            heartbeat.chosenSlot(),
-                            heartbeat.inheritedSlot(),
-                            0),
-                    read);
-        } else {
-            assertEquals(message, read);
-            assertArrayEquals(firstVersion, whole);
-        }
+        return Arrays.copyOf(whole, whole.length - last.length());
+    }
+
+    private static PaxosMessage read(byte[] bytes) {
+        return PaxosMessageCodec.read(new WireReader(bytes));
     }
 
     /** A change here breaks replicas one version apart. */
     @Test
-    void theBytesAreThoseOfVersion1() {
+    void theBytesAreThoseOfThePreviousRelease() {
         PaxosMessage accept = new PaxosMessage.Accept(NUMBER, 9, 4, Value.batch(List.of(new byte[] {7})), 3);
-        assertArrayEquals(HexFormat.of().parseHex("06ac020209040401010107" + "03"), encode(accept, Version.FIRST));
+        assertArrayEquals(HexFormat.of().parseHex("06ac020209040401010107" + "03"), encode(accept));
         assertArrayEquals(
-                HexFormat.of().parseHex("08ac02020a0407"),
-                encode(new PaxosMessage.Heartbeat(NUMBER, 10, 4, 7, 0), Version.FIRST));
+                HexFormat.of().parseHex("08ac02020a040705"), encode(new PaxosMessage.Heartbeat(NUMBER, 10, 4, 7, 5)));
     }
 
     /** Fails if a message changes when it is written and read again. */
@@ -152,12 +147,8 @@ class PaxosMessageCodecTest {
     }
 
     private static byte[] encode(PaxosMessage message) {
-        return encode(message, Version.CURRENT);
-    }
-
-    private static byte[] encode(PaxosMessage message, int version) {
         WireWriter out = new WireWriter();
-        PaxosMessageCodec.write(message, version, out);
+        PaxosMessageCodec.write(message, out);
         return out.toBytes();
     }
 }

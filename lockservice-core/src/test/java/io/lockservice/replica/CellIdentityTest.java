@@ -120,19 +120,16 @@ final class CellIdentityTest {
     }
 
     @Test
-    void theLastRestartOfAnUpgradeMakesTheIdAndGoingBackKeepsIt() {
+    void aCellWithOldDataGetsItsIdFromTheFirstUpgradedMajority() {
         run(8, 1, 2, 3);
-        run(Version.CURRENT, 1, 2);
-        assertEquals(REFUSE, judge(1, OTHER, HEARTBEAT));
         assertEquals(CellId.NONE, id(2));
 
-        run(Version.CURRENT, 3);
+        run(Version.CURRENT, 1, 2);
         CellId made = id(1);
         assertTrue(made.isKnown());
         assertEquals(REFUSE, judge(1, CellId.NONE, HEARTBEAT));
 
-        run(8, 1, 2, 3);
-        run(Version.CURRENT, 1, 2, 3);
+        run(Version.CURRENT, 3);
         assertEquals(List.of(made, made, made), List.of(id(1), id(2), id(3)));
     }
 }

@@ -17,7 +17,6 @@ import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.replica.scripted.ScriptedCell;
 import io.lockservice.replica.scripted.ScriptedReplica;
 import io.lockservice.settings.Setting;
-import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +25,12 @@ import org.junit.jupiter.api.Test;
 
 /** The features that a cell uses follow from its log. They rise with an upgrade, and nothing lowers them. */
 final class ClusterVersionTest {
-    private static final int PREVIOUS = 6;
     private static final int CURRENT = Version.CURRENT;
+
+    /** The version that the replicas accept as a peer after {@link #startWithThePreviousVersion}. */
+    private static final int PREVIOUS = CURRENT - 1;
+
+    private static final int OUTDATED = Version.OLDEST_PEER - 1;
 
     private final ScriptedCell cell = new ScriptedCell(3);
     private int names;
@@ -36,6 +39,11 @@ final class ClusterVersionTest {
         cell.replicas().forEach(each -> each.restartAs(version));
         cell.leader();
         cell.run(2_000);
+    }
+
+    private void startWithThePreviousVersion() {
+        cell.replicas().forEach(each -> each.acceptPeersFrom(PREVIOUS));
+        restartAllAs(PREVIOUS);
     }
 
     /** Stops all replicas, and starts the first two. */
@@ -90,7 +98,7 @@ final class ClusterVersionTest {
 
     @Test
     void anOlderLeaderDoesNotGetToCallAnUpgradeFinished() {
-        restartAllAs(Feature.LEVELS.version());
+        startWithThePreviousVersion();
         ScriptedReplica upgraded = cell.replica(cell.leader().id() % 3 + 1);
         upgraded.restartAs(CURRENT);
         cell.run(1_000);
@@ -130,58 +138,40 @@ final class ClusterVersionTest {
 
     @Test
     void aCheckpointHasTheLevel() {
-        restartAllAs(Version.FIRST);
+        startWithThePreviousVersion();
         restartAllAs(CURRENT);
         cell.replicas().forEach(each -> each.give(new Input.CheckpointWanted()));
         cell.run(1_000);
         restartWithoutTheThird();
-        assertEquals(new ClusterVersion(CURRENT, Version.FIRST), level());
+        assertEquals(new ClusterVersion(CURRENT, PREVIOUS), level());
     }
 
     @Test
-    void anUpgradeWithAMemberDownKeepsTheFeaturesOfThePreviousRelease() {
-        restartAllAs(PREVIOUS);
+    void theLevelRisesWithTheLastMemberAndTheWayBackStaysOpen() {
+        startWithThePreviousVersion();
         restartWithoutTheThird();
-        assertTrue(keepsWhatIsWrittenToALock());
-        assertTrue(locksBelowAFile());
         assertEquals(ClusterVersion.of(PREVIOUS), level());
         assertTrue(shown().heldBack().startsWith("replica 3 has not told its version"), shown().heldBack());
         assertEquals(
                 ProblemCode.REPLICA_TOO_OLD,
                 refusal(cell.leader().call(new Request.FinishUpgrade())).code());
-    }
-
-    @Test
-    void theLevelRisesWithTheLastMemberAndTheWayBackStaysOpen() {
-        restartAllAs(Version.FIRST);
-        restartWithoutTheThird();
-        assertEquals(ClusterVersion.of(Version.FIRST), level());
-        cell.replica(3).restartAs(Version.FIRST);
+        cell.replica(3).restartAs(PREVIOUS);
         cell.run(2_000);
-        assertTrue(shown().heldBack().startsWith("replica 3 runs version 1"), shown().heldBack());
+        assertTrue(shown().heldBack().startsWith("replica 3 runs version " + PREVIOUS), shown().heldBack());
         cell.replica(3).restartAs(CURRENT);
         cell.run(2_000);
-        assertFalse(locksBelowAFile());
-        assertEquals(new ClusterVersion(CURRENT, Version.FIRST), level());
+        assertEquals(new ClusterVersion(CURRENT, PREVIOUS), level());
         assertTrue(shown().heldBack().endsWith("lockctl upgrade finish"), shown().heldBack());
 
         ScriptedReplica back = follower();
-        back.restartAs(Version.FIRST);
+        back.restartAs(PREVIOUS);
         back.write("through-the-old-one", "served");
-        assertEquals(new ClusterVersion(CURRENT, Version.FIRST), level());
-    }
-
-    @Test
-    void aCorrectionDoesNotWaitAndItsFirstUseRaisesTheOldestVersion() {
-        restartAllAs(Version.FIRST);
-        restartAllAs(CURRENT);
-        assertTrue(keepsWhatIsWrittenToALock());
-        assertEquals(new ClusterVersion(CURRENT, 2), level());
+        assertEquals(new ClusterVersion(CURRENT, PREVIOUS), level());
     }
 
     @Test
     void afterTheFinishAllFeaturesAreUsedAndAnOlderMemberIsRefused() {
-        restartAllAs(Version.FIRST);
+        startWithThePreviousVersion();
         restartAllAs(CURRENT);
         assertEquals(new Reply.Done(), follower().call(new Request.FinishUpgrade()));
         assertEquals(ClusterVersion.of(CURRENT), level());
@@ -190,7 +180,8 @@ final class ClusterVersionTest {
 
         ScriptedReplica back = follower();
         back.restartAs(PREVIOUS);
-        String why = "the cell rejects replica " + back.id() + ": it runs version 6, and needs version " + CURRENT;
+        String why = "the cell rejects replica " + back.id() + ": it runs version " + PREVIOUS + ", and needs version "
+                + CURRENT;
         cell.run(5_000);
         assertFalse(back.running().status().ready());
         assertTrue(shown().members().get(back.id() - 1).refusal().startsWith(why));
@@ -201,10 +192,11 @@ final class ClusterVersionTest {
 
     @Test
     void aNewMemberMustRunTheVersionOfTheLevel() {
-        restartAllAs(PREVIOUS);
+        startWithThePreviousVersion();
         restartAllAs(CURRENT);
         cell.leader().call(new Request.AddReplica(4, "host-4", 1, 1));
-        cell.newcomer(4).restartAs(PREVIOUS);
+        cell.newcomer(4).acceptPeersFrom(PREVIOUS);
+        cell.replica(4).restartAs(PREVIOUS);
         cell.run(5_000);
         assertFalse(cell.leader().running().configuration().isVoter(4));
         assertFalse(cell.replica(4).running().status().ready());
@@ -214,21 +206,38 @@ final class ClusterVersionTest {
     }
 
     @Test
-    void aRequestThatTheLeaderDoesNotKnowIsRefusedAtOnce() {
-        restartAllAs(PREVIOUS);
+    void aReplicaAmongOutdatedPeersSaysWhatToDoAndLeavesThemServing() {
+        restartAllAs(OUTDATED);
         ScriptedReplica upgraded = follower();
         upgraded.restartAs(CURRENT);
-        assertEquals(
-                ProblemCode.REPLICA_TOO_OLD,
-                refusal(upgraded.call(new Request.FinishUpgrade())).code());
-        assertEquals(
-                ProblemCode.REPLICA_TOO_OLD,
-                refusal(upgraded.call(new Request.ListDescendants(Name.root("test"), "", false, 1, "")))
-                        .code());
-        assertEquals(
-                ProblemCode.REPLICA_TOO_OLD,
-                refusal(upgraded.call(new Request.UpdateFile(Name.root("test"), null, Map.of("a", "b"))))
-                        .code());
+        long slot = upgraded.running().status().appliedSlot();
+        cell.leader().write("file", "served");
+        cell.run(5_000);
+
+        assertEquals(slot, upgraded.running().status().appliedSlot());
+        String reason = upgraded.running().status().notReadyReason();
+        assertTrue(reason.contains("runs version " + OUTDATED) && reason.contains("upgrade replica"), reason);
+        assertEquals(ClusterVersion.of(OUTDATED), level());
+
+        upgraded.restartAs(OUTDATED);
+        cell.runUntil(() -> upgraded.running().status().ready());
+        assertEquals("served", upgraded.read("file"));
+    }
+
+    @Test
+    void theFirstUpgradedMajorityFinishesTheUpgradeOfOldData() {
+        restartAllAs(OUTDATED);
+        cell.leader().write("file", "old");
+        restartWithoutTheThird();
+        assertEquals(Version.OLDEST_PEER, level().oldest());
+        assertEquals("old", cell.leader().read("file"));
+
+        cell.replica(3).restartAs(OUTDATED);
+        cell.run(5_000);
+        assertFalse(cell.replica(3).running().status().ready());
+        assertTrue(shown().members().get(2).refusal().contains("upgrade replica 3"));
+        cell.replica(3).restartAs(CURRENT);
+        cell.runUntil(() -> cell.replica(3).running().status().ready());
     }
 
     @Test

@@ -165,11 +165,6 @@ class FarBehindTest {
         assertEquals(first, donor.disk().checkpointSlots());
     }
 
-    @Test
-    void version7IsNotAsked() {
-        assertFalse(MessageCodec.isKnownTo(7, new Message.Transferring(new TransferMessage.Behind(1))));
-    }
-
     private void expectTheLogOnly() {
         returnAndCatchUp();
         assertEquals(List.of(), donor.disk().checkpointSlots());

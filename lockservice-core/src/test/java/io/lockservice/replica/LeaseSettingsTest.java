@@ -16,7 +16,6 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.replica.scripted.ScriptedCell;
 import io.lockservice.replica.scripted.ScriptedReplica;
-import io.lockservice.wire.Version;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -74,14 +73,6 @@ class LeaseSettingsTest {
         ScriptedReplica leader = cell.leader();
         cell.replicas().forEach(each -> each.clockPercent(each == leader ? 92 : 108));
         cutOffAndExpectOneLeaderAtATime(leader);
-    }
-
-    /** Replicas of the first version do not say how long their leases are: then the setting must be the same. */
-    @Test
-    void withOneSettingTheFirstVersionOfTheMessagesIsEnough() {
-        cell.paxosVersion(Version.FIRST);
-        cell.startAll();
-        cutOffAndExpectOneLeaderAtATime(cell.leader());
     }
 
     @Test

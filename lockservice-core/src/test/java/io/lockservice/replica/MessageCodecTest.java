@@ -1,6 +1,5 @@
 package io.lockservice.replica;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -37,7 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -123,49 +121,10 @@ class MessageCodecTest {
                 messages().stream().map(Object::getClass).collect(Collectors.toSet()));
     }
 
-    @Test
-    void anOlderReplicaIsNotSentTheActor() {
-        assertSentAsPlainAcquire(acquire().by("thread-7"), 2);
-    }
-
-    @Test
-    void anOlderReplicaIsNotSentTheTrace() {
-        assertSentAsPlainAcquire(acquire().in(TRACE), 4);
-    }
-
-    @Test
-    void anOlderReplicaIsNotSentTheKeyToForget() {
-        assertSentAsPlainAcquire(acquire().forgetting("earlier"), 5);
-    }
-
     @ParameterizedTest
-    @CsvSource({
-        "PASSED, 0, PASSED",
-        "FAILED, 1, NOT_PASSED",
-        "UNREACHED, 2, NOT_PASSED",
-        "NOT_ALLOWED, 3, NOT_PASSED",
-        "OUTSIDE, 4, NOT_PASSED",
-        "UNABLE, 5,",
-        "LATE, 6,"
-    })
-    void aLeaderOfVersion7LearnsOnlyWhetherACheckHasPassed(
-            Message.Finding finding, int tag, Message.@Nullable Finding told) {
-        Message reply = new Message.CheckedAgain(7, finding, "", "");
-        assertEquals(tag, encode(reply)[2]);
-        assertEquals(told != null, MessageCodec.isKnownTo(7, reply));
-        if (told != null) {
-            WireWriter out = new WireWriter();
-            MessageCodec.write(reply, 7, out);
-            assertArrayEquals(new byte[] {19, 7, (byte) (told == Message.Finding.PASSED ? 1 : 0)}, out.toBytes());
-            assertEquals(new Message.CheckedAgain(7, told, "", ""), MessageCodec.read(new WireReader(out.toBytes())));
-        }
-    }
-
-    private static void assertSentAsPlainAcquire(ClientCall call, int version) {
-        Message.Forward message = new Message.Forward(6, new RequestId(1, 1, 1, 1), 60_000, acquire());
-        WireWriter told = new WireWriter();
-        MessageCodec.write(new Message.Forward(6, message.requestId(), 60_000, call), version, told);
-        assertArrayEquals(encode(message), told.toBytes());
+    @CsvSource({"PASSED, 0", "FAILED, 1", "UNREACHED, 2", "NOT_ALLOWED, 3", "OUTSIDE, 4", "UNABLE, 5", "LATE, 6"})
+    void theFindingsOfACheckKeepTheirTags(Message.Finding finding, int tag) {
+        assertEquals(tag, encode(new Message.CheckedAgain(7, finding, "", ""))[2]);
     }
 
     @Test

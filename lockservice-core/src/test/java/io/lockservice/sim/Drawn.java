@@ -27,7 +27,6 @@ import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.cluster.Observer;
 import io.lockservice.sim.cluster.ProductionReplica;
 import io.lockservice.sim.invariant.ChosenLog;
-import io.lockservice.sim.invariant.Violation;
 import io.lockservice.transfer.TransferMessage;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
@@ -43,11 +42,38 @@ final class Drawn implements Observer, ChosenLog.Reader {
     /** The start of the mark for something that a run has not used. */
     static final String LACKS = "lacks ";
 
-    private static final List<Feature> WITH_RULES =
-            List.of(Feature.CHECKED_SIZES, Feature.CONTENT_STAYS, Feature.ACTORS, Feature.OWNERS, Feature.FORGET_KEY);
+    /** What the runs must use besides each {@link Feature}. These parts of the protocol have no condition in the state machine. */
+    private enum Mechanism {
+        ACL_QUESTIONS,
+        ADDRESSES,
+        CHUNKS,
+        DESCENDANTS,
+        FOLLOWER_READS,
+        FORCED_TOKENS,
+        FRESH_CHECKPOINTS,
+        HEAP_LIMIT,
+        IMPLICIT_SESSIONS,
+        KEEP_ALIVE_WAITS,
+        LEDGERS,
+        LOW_DISKS,
+        OBSERVERS,
+        PARTS,
+        PEER_REPORTS,
+        PIECES,
+        QUOTA_REFUSALS,
+        RENUMBERING,
+        REPORTS,
+        TIMER_NOTES,
+        TIMES,
+        TOLD_HEAPS,
+        TOLD_LEASES,
+        TOLD_READERS,
+        TRACES
+    }
 
     private final Coverage coverage = new Coverage();
     private final EnumSet<Feature> features = EnumSet.noneOf(Feature.class);
+    private final EnumSet<Mechanism> mechanisms = EnumSet.noneOf(Mechanism.class);
     private final Map<String, String> owners = new HashMap<>();
     private final Marks marks;
     private boolean isClosed;
@@ -61,6 +87,7 @@ final class Drawn implements Observer, ChosenLog.Reader {
     void finish() {
         Set<String> lacking = new TreeSet<>(coverage.missing(ClientCall.class, Command.class));
         EnumSet.complementOf(features).forEach(feature -> lacking.add("Feature." + feature));
+        EnumSet.complementOf(mechanisms).forEach(mechanism -> lacking.add("Mechanism." + mechanism));
         lacking.forEach(each -> marks.hit(LACKS + each));
     }
 
@@ -77,7 +104,7 @@ final class Drawn implements Observer, ChosenLog.Reader {
                 replied(respond.answer().reply());
             } else if (effect instanceof Effect.Reconfigured changed
                     && changed.configuration().members().stream().anyMatch(Member::isObserver)) {
-                features.add(Feature.OBSERVERS);
+                mechanisms.add(Mechanism.OBSERVERS);
                 mark(changed.configuration().isObserver(host.id()), "a replica observes");
             } else if (effect instanceof Effect.TakeCheckpoint) {
                 use(
@@ -90,19 +117,19 @@ final class Drawn implements Observer, ChosenLog.Reader {
 
     private void replied(Reply reply) {
         use(
-                Feature.QUOTA_REFUSALS,
+                Mechanism.QUOTA_REFUSALS,
                 reply instanceof Reply.Failed no && no.problem().code() == ProblemCode.QUOTA_EXCEEDED);
-        use(Feature.ACL_QUESTIONS, reply instanceof Reply.Rights);
-        use(Feature.TRACES, reply instanceof Reply.Granted granted && granted.trace() != null);
-        use(Feature.KEEP_ALIVE_WAITS, reply instanceof Reply.KeptAlive kept && kept.waitedMs() > 0);
+        use(Mechanism.ACL_QUESTIONS, reply instanceof Reply.Rights);
+        use(Mechanism.TRACES, reply instanceof Reply.Granted granted && granted.trace() != null);
+        use(Mechanism.KEEP_ALIVE_WAITS, reply instanceof Reply.KeptAlive kept && kept.waitedMs() > 0);
         use(Feature.HISTORY, reply instanceof Reply.OldFile);
-        use(Feature.DESCENDANTS, reply instanceof Reply.Descendants);
-        use(Feature.PARTS, reply instanceof Reply.SessionDetail session && session.part() != null);
+        use(Mechanism.DESCENDANTS, reply instanceof Reply.Descendants);
+        use(Mechanism.PARTS, reply instanceof Reply.SessionDetail session && session.part() != null);
         use(
-                Feature.LEDGERS,
+                Mechanism.LEDGERS,
                 reply instanceof Reply.Written written && written.stat().ledger() != null);
         use(
-                Feature.LOW_DISKS,
+                Mechanism.LOW_DISKS,
                 reply instanceof Reply.CellState cell
                         && cell.replicas().stream().anyMatch(Reply.ReplicaState::diskLow));
     }
@@ -113,20 +140,20 @@ final class Drawn implements Observer, ChosenLog.Reader {
                 Feature.CELL_IDS,
                 host.subject() instanceof ProductionReplica running
                         && running.cellId().isKnown());
-        use(Feature.REPORTS, message instanceof Message.StateDigest);
+        use(Mechanism.REPORTS, message instanceof Message.StateDigest);
         use(
-                Feature.ADDRESSES,
+                Mechanism.ADDRESSES,
                 message instanceof Message.Bootstrapping found && found.message() instanceof BootstrapMessage.Here);
-        use(Feature.RENUMBERING, message instanceof Message.Renumber);
+        use(Mechanism.RENUMBERING, message instanceof Message.Renumber);
         use(
-                Feature.FRESH_CHECKPOINTS,
+                Mechanism.FRESH_CHECKPOINTS,
                 message instanceof Message.Transferring file && file.message() instanceof TransferMessage.Behind);
-        use(Feature.PEER_REPORTS, message instanceof Message.Report);
-        use(Feature.TOLD_HEAPS, message instanceof Message.HeapSize);
-        use(Feature.FOLLOWER_READS, message instanceof Message.Position);
-        use(Feature.TOLD_READERS, message instanceof Message.Delayed);
+        use(Mechanism.PEER_REPORTS, message instanceof Message.Report);
+        use(Mechanism.TOLD_HEAPS, message instanceof Message.HeapSize);
+        use(Mechanism.FOLLOWER_READS, message instanceof Message.Position);
+        use(Mechanism.TOLD_READERS, message instanceof Message.Delayed);
         use(
-                Feature.TOLD_LEASES,
+                Mechanism.TOLD_LEASES,
                 message instanceof Message.Consensus consensus
                         && consensus.message() instanceof PaxosMessage.Accepted accepted
                         && accepted.leaseMs() > 0);
@@ -134,17 +161,17 @@ final class Drawn implements Observer, ChosenLog.Reader {
 
     @Override
     public void arrived(int from, Host host, Message message) {
-        use(Feature.PIECES, message instanceof Message.Backlog);
+        use(Mechanism.PIECES, message instanceof Message.Backlog);
     }
 
     @Override
     public void applied(Command command, Applied applied, StateMachine state) {
         coverage.note(command);
         use(Feature.LEVELS, command instanceof Command.RaiseLevel);
-        use(Feature.HEAP_LIMIT, command instanceof Command.LimitHeap);
-        use(Feature.CHUNKS, command instanceof Command.Continue);
-        use(Feature.TIMES, command instanceof Command.SetTime);
-        use(Feature.TIMER_NOTES, command instanceof Command.NoteTimeLeft);
+        use(Mechanism.HEAP_LIMIT, command instanceof Command.LimitHeap);
+        use(Mechanism.CHUNKS, command instanceof Command.Continue);
+        use(Mechanism.TIMES, command instanceof Command.SetTime);
+        use(Mechanism.TIMER_NOTES, command instanceof Command.NoteTimeLeft);
         mark(
                 command instanceof Command.NoteTimeLeft notes
                         && notes.leasesMs().containsValue(0L),
@@ -164,21 +191,16 @@ final class Drawn implements Observer, ChosenLog.Reader {
             marks.hit(command instanceof Command.Client ? "cell closed later" : "cell founded closed");
         }
         if (command instanceof Command.Client client) {
-            WITH_RULES.forEach(feature -> use(feature, client.rules() == feature.rules()));
+            List.of(Feature.values()).forEach(feature -> use(feature, feature.isIn(client.rules())));
             met(client.call(), applied, state);
         }
     }
 
     private void met(ClientCall call, Applied applied, StateMachine state) {
         Request request = call.request();
-        Violation.unless(
-                !call.filesView() || state.level().has(Feature.FILES_VIEW),
-                Drawn.class,
-                "a member may go back to a version that cannot read %s",
-                call);
         use(Feature.FILES_VIEW, call.filesView() && applied.reply() instanceof Reply.Written);
         use(
-                Feature.IMPLICIT_SESSIONS,
+                Mechanism.IMPLICIT_SESSIONS,
                 ImplicitSession.is(call.session()) && !applied.ended().isEmpty());
         if (applied.reply() instanceof Reply.Written written && written.stat().owner() != null) {
             String before = owners.put(written.stat().name(), written.stat().owner());
@@ -189,7 +211,7 @@ final class Drawn implements Observer, ChosenLog.Reader {
                             && !before.equals(written.stat().owner()));
         }
         use(
-                Feature.FORCED_TOKENS,
+                Mechanism.FORCED_TOKENS,
                 request instanceof Request.ForceRelease force && !force.tokens().isEmpty());
         use(
                 Feature.LOCKS_OUTLAST_FILES,
@@ -238,6 +260,12 @@ final class Drawn implements Observer, ChosenLog.Reader {
     private void use(Feature feature, boolean isUsed) {
         if (isUsed) {
             features.add(feature);
+        }
+    }
+
+    private void use(Mechanism mechanism, boolean isUsed) {
+        if (isUsed) {
+            mechanisms.add(mechanism);
         }
     }
 

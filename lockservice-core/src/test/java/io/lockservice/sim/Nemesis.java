@@ -53,7 +53,7 @@ final class Nemesis {
         this.plan = plan;
         this.random = random;
         this.marks = marks;
-        this.upgrades = new Upgrades(cluster, plan.guards().firstVersion(), random, marks);
+        this.upgrades = new Upgrades(cluster, plan.guards().start().version, random, marks);
         this.faults = new ArrayList<>(plan.faults());
         faults.addAll(Collections.nCopies(
                 plan.faults().contains(Plan.Fault.CHANGE_ROLE) ? faults.size() / 2 : 0, Plan.Fault.CHANGE_ROLE));

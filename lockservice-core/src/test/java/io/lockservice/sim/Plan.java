@@ -29,10 +29,7 @@ import io.lockservice.sim.client.Clients;
 import io.lockservice.sim.cluster.Conditions;
 import io.lockservice.sim.cluster.Tuning;
 import io.lockservice.sim.cluster.Weather;
-import io.lockservice.wire.Feature;
-import io.lockservice.wire.Version;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 
@@ -192,15 +189,15 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
     }
 
     /** The same plan with {@link Guards}, and the faults that go with them. */
-    Plan guarded(SplittableRandom random, List<Integer> releases) {
+    Plan guarded(SplittableRandom random) {
         if (isForgetful()) {
-            return new Plan(conditions, crowd, faults, calmMs, safetyMs, new Guards(Version.CURRENT, false, false, 0));
+            return new Plan(conditions, crowd, faults, calmMs, safetyMs, Guards.NONE);
         }
-        Guards drawn = Guards.draw(random, releases);
+        Guards drawn = Guards.draw(random);
         Set<Fault> more = EnumSet.noneOf(Fault.class);
         more.addAll(faults);
         draw(EnumSet.of(Fault.RESTART_WITHOUT_ONE, Fault.LATE_LEADER), random, more);
-        if (drawn.firstVersion() != Version.CURRENT) {
+        if (drawn.start() != Guards.Start.CURRENT) {
             more.add(Fault.UPGRADE);
         }
         return new Plan(conditions, crowd, more, calmMs, safetyMs, drawn);
@@ -243,7 +240,7 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
             spares = Math.max(1, spares);
         }
         Guards versions = random.nextInt(4) > 0 ? guards.upgraded() : guards;
-        if (versions.firstVersion() == Version.CURRENT) {
+        if (versions.start() == Guards.Start.CURRENT) {
             more.remove(Fault.UPGRADE);
         }
         return new Plan(conditions.with(eager).withSpares(spares), crowd, more, calmMs, safetyMs + 2_000, versions);
@@ -258,7 +255,7 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
         more.addAll(faults);
         // Few runs finish their upgrade early enough for an observer, so few begin with one.
         Guards versions = guards.owners() == 0 ? guards : guards.upgraded();
-        if (versions.firstVersion() == Version.CURRENT) {
+        if (versions.start() == Guards.Start.CURRENT) {
             more.remove(Fault.UPGRADE);
         }
         return new Plan(conditions.withSpares(2), crowd, more, calmMs, safetyMs + 2_000, versions);
@@ -272,17 +269,6 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
         Set<Fault> more = EnumSet.of(Fault.SLOW_LINE);
         more.addAll(faults);
         return new Plan(conditions, crowd, more, calmMs, safetyMs, guards);
-    }
-
-    /**
-     * The version up to which the way back may close by itself. Corrections do not wait for the finish of an upgrade, and a replica
-     * with a new disk may not know that the cell came from version 1.
-     */
-    int wayBack() {
-        boolean hasNewDisks = faults.contains(Fault.WIPE)
-                || faults.contains(Fault.ASKED_TOO_SOON)
-                || faults.contains(Fault.RECONFIGURE);
-        return Math.max(guards.firstVersion(), hasNewDisks ? Guards.BEFORE_LEVELS : Feature.OWNERS.version());
     }
 
     /**

@@ -83,7 +83,7 @@ public final class Simulation {
     private static final long FIRST_SKIPPING = 9_000_000;
 
     /**
-     * After this seed, cells begin with each of the {@link #RELEASES}, and some runs end beside a {@link SecondCell}. From here on, every
+     * After this seed, some runs end beside a {@link SecondCell}. From here on, every
      * second million of seeds skips the log.
      */
     private static final long FIRST_RESTORING = 10_000_000;
@@ -100,12 +100,12 @@ public final class Simulation {
     private static final long RECORDED_MILLION = 14;
 
     /**
-     * The ranges above come again after this seed. There followers answer reads, and cells also begin with version 9. Earlier seeds send all
+     * The ranges above come again after this seed. There followers answer reads. Earlier seeds send all
      * reads to the leader, and so keep their runs.
      */
     private static final long FIRST_READING = 100_000_000;
 
-    /** They come once more after this seed. There cells also begin with version 10, and some have scripts that share their keys. */
+    /** They come once more after this seed. There some cells have scripts that share their keys. */
     private static final long FIRST_WITH_JOBS = 2 * FIRST_READING;
 
     /** The seeds after this one are runs with {@link MildFaults}. It leaves room for further rounds of the ranges above. */
@@ -122,9 +122,6 @@ public final class Simulation {
 
     /** In these millions after {@link #FIRST_READING}, cells have observers. Each stands here as often as it should be drawn. */
     private static final List<Long> OBSERVER_MILLIONS = List.of(12L, 13L, 12L, 22L, 12L, 12L, 12L);
-
-    /** The released versions. */
-    static final List<Integer> RELEASES = List.of(1, 6, 7, 8, 9, 10, 11);
 
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
     private static final long COPIES_DROPPED_WITHIN_MS = 5_000;
@@ -147,10 +144,7 @@ public final class Simulation {
         SplittableRandom random = new SplittableRandom(Math.abs(seed));
         SplittableRandom forPlan = random.split();
         Plan drawn = Plan.of(forPlan, seed > 0, Math.abs(seed) > FIRST_HARSH, Math.abs(seed) > FIRST_GATHERING);
-        // A longer list would change the run of each seed. The other cells begin with the current version.
-        int known = mayHaveJobs ? 6 : followersRead ? 5 : isRestoring(seed) ? 4 : 2;
-        List<Integer> releases = RELEASES.subList(hasObservers ? RELEASES.indexOf(9) : 0, known);
-        Plan guarded = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan, releases) : drawn;
+        Plan guarded = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan) : drawn;
         Plan crowded = Math.abs(seed) > FIRST_CROWDED ? guarded.crowded(forPlan) : guarded;
         Plan brief = Math.abs(seed) > FIRST_RANDOM ? crowded.keepingKeysBriefly() : crowded;
         boolean skips = Math.abs(seed) > FIRST_SKIPPING && (!isRestoring(seed) || Math.abs(seed) / MILLION % 2 == 1);
@@ -172,10 +166,11 @@ public final class Simulation {
         invariants.add(new LockDelayKept(
                 () -> cluster.scheduler().now(), conditions.settings().getInt(CLOCK_DRIFT_PERCENT)));
         invariants.add(new TransactionsAreWhole());
-        VersionKept level = new VersionKept(cluster.hosts(), plan.guards().firstVersion(), plan.wayBack());
-        invariants.add(level);
+        Guards.Start start = plan.guards().start();
+        invariants.add(new VersionKept(start.version, start.oldestPeer));
         for (Host host : cluster.hosts()) {
-            host.install(plan.guards().firstVersion());
+            host.install(start.version);
+            host.acceptPeersFrom(start.oldestPeer);
             if (plan.faults().contains(Plan.Fault.CHANGE_ROLE) && Math.abs(seed) % 3 == 0) {
                 host.listObserver(cluster.hosts().size());
             }
@@ -188,7 +183,7 @@ public final class Simulation {
             }
         }
         clients = new Clients(cluster, random.split(), plan.crowd(), invariants, marks, trace);
-        clients.addOwners(plan.guards().owners(), level, forPlan);
+        clients.addOwners(plan.guards().owners(), forPlan);
         if (Math.abs(seed) > FIRST_WITH_TEAMS && plan.guards().owners() > 0) {
             clients.addTeams(forPlan);
         }
@@ -348,7 +343,7 @@ public final class Simulation {
         } else if (isRestoring(seed) && Math.abs(seed) % 5 < 2) {
             new SecondCell(cluster, invariants.decided(), new SplittableRandom(~seed), marks).live(backup);
         }
-        marks.hit("began with version " + plan.guards().firstVersion());
+        marks.hit("began as " + plan.guards().start());
         used.finish();
         marks.add("calls", clients.calls());
         marks.add("operations", clients.files().operations() + clients.locks().operations());

@@ -6,9 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.mutant.Lives;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -52,9 +49,8 @@ class SimulationTest {
     /** The number of further runs in which one replica has a bad disk and loses links, and writes must resume. */
     private static final long GRAY_SEEDS = Long.getLong("sim.graySeeds", Math.max(1, SEEDS / 8));
 
-    /** Only leaders of earlier versions stretch leases, and only the server checks instances. */
+    /** Only leaders of version 1 stretched leases. */
     private static final List<String> NEVER_DRAWN = List.of(
-            "Feature.STATUSES",
             "StretchLeases",
             "StretchLeases.epoch=set",
             "StretchLeases.stretched=false",
@@ -92,17 +88,6 @@ class SimulationTest {
                     () -> everyRarePathWasTaken(marks),
                     () -> everythingWasDrawn(marks));
         }
-    }
-
-    @Test
-    void cellsBeginWithEveryReleasedVersion() throws IOException {
-        List<Integer> released = Files.readAllLines(Path.of("../config/releases.txt")).stream()
-                .filter(line -> !line.startsWith("#"))
-                .map(line -> Integer.valueOf(line.substring(0, line.indexOf(' '))))
-                .distinct()
-                .toList();
-
-        assertEquals(released, Simulation.RELEASES);
     }
 
     /** Each thread takes one seed at a time. A parallel stream would split them in advance, and leave most of them to one core. */
@@ -166,8 +151,8 @@ class SimulationTest {
                 .map(with ->
                         () -> assertTrue(marks.of(with) * 10 >= SEEDS, "there were " + marks.of(with) + " " + with)));
         assertTrue(marks.of("history undecided") * 500 <= SEEDS, "too many histories are undecided");
-        assertAll(Simulation.RELEASES.stream()
-                .map(version -> "began with version " + version)
+        assertAll(Stream.of(Guards.Start.values())
+                .map(start -> "began as " + start)
                 .map(path -> () -> assertTrue(marks.of(path) >= 10, marks.of(path) + " cells " + path)));
         assertAll(Stream.of(
                         Stream.of(MildFaults.Disks.values()).map(MildFaults::episodeWith),
@@ -242,7 +227,6 @@ class SimulationTest {
                         "relied on a feature",
                         "a team was kept out",
                         "a team helped itself",
-                        "rules of version 1 seen",
                         "one replica gone back",
                         "upgrade finished",
                         "finish refused",

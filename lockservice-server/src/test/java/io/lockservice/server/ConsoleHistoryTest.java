@@ -318,16 +318,6 @@ class ConsoleHistoryTest {
         browser.go("history", "written config/led/to");
         browser.click("//section//a[.='/ls/test/config/led']");
         browser.await("Go back to before this");
-
-        // This is how a cell describes itself until its upgrade is finished.
-        browser.run("""
-                const real = fetch;
-                window.fetch = async (path, request) => {
-                    const reply = await real(path, request);
-                    return path === 'v1/cell' ? new Response(JSON.stringify({...await reply.json(), oldestVersion: 7}), reply) : reply;
-                };""");
-        browser.await("The cell keeps no history until an operator finishes its upgrade");
-        awaitCount("main :is(button, [role=alert])", 0);
     }
 
     /** Writes both texts, and opens their differences. */

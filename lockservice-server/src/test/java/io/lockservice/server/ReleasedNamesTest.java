@@ -60,7 +60,12 @@ final class ReleasedNamesTest {
     void metrics() throws IOException {
         expectKept(
                 "docs/reference/metrics.md",
-                text -> METRIC.matcher(text).results().map(row -> row.group(1)).collect(Collectors.toSet()),
+                text -> METRIC.matcher(text)
+                        .results()
+                        .map(row -> row.group(1))
+                        // The release notes list this metric as removed.
+                        .filter(name -> !name.equals("lockservice_leases_stretched"))
+                        .collect(Collectors.toSet()),
                 "lockservice_fault_tolerance");
     }
 

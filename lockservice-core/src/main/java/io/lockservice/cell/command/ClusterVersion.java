@@ -5,12 +5,12 @@ import io.lockservice.wire.Feature;
 /**
  * Which features a cell uses. Both numbers are versions, and only rise.
  *
- * <p>Leaders ask the level when they choose the rules of a command. Versions before {@link Feature#LEVELS} skip it in the log, and leave it
- * out of their checkpoints. So it is not a part of the digest, and applying a command may depend on it only through {@code State.has}.
+ * <p>Versions before {@link Feature#LEVELS} skipped the level in the log, and left it out of their checkpoints. So it is not a part of the
+ * digest, and applying a command may depend on it only through {@code State.has}.
  *
  * @param reached the version that every member was known to run
- * @param oldest the oldest version that a member may still run. It rises when an operator finishes an upgrade, and with the
- *     first command that earlier versions cannot read
+ * @param oldest the oldest version that a member may still run. It rises when an upgrade is finished. In old logs, it also
+ *     rises with the first command that earlier versions cannot read
  */
 public record ClusterVersion(int reached, int oldest) {
     /** The level of a state in whose log no leader has recorded one. */
@@ -28,7 +28,7 @@ public record ClusterVersion(int reached, int oldest) {
 
     /** Whether the cell uses {@code feature}. */
     public boolean has(Feature feature) {
-        return feature.isKnownTo(feature.waitsForFinish() ? oldest : reached);
+        return feature.isKnownTo(oldest);
     }
 
     /** The lowest level that is below neither this one nor {@code other}. */

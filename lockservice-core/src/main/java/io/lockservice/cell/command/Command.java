@@ -36,7 +36,7 @@ public sealed interface Command {
 
     /**
      * Tells the next chunk of the sessions about the new leader: those after the id {@code after}. Ignored unless {@code epoch} is the current
-     * one, because the next leader begins again. Needs {@link Feature#CHUNKS}.
+     * one, because the next leader begins again.
      */
     record AnnounceEpoch(long epoch, String after) implements Command {}
 
@@ -56,7 +56,7 @@ public sealed interface Command {
 
     /**
      * Notes how long sessions have left at most, for the next leader. Ignored unless {@code epoch} is the current one. Does not change the
-     * revision. Needs {@link Feature#TIMER_NOTES}.
+     * revision.
      *
      * @param closesMs by closing session: the time until its end. This can only bring the end forward
      * @param leasesMs by session: the rest of its lease, or 0 for the full lease again. Ignored for a closing session
@@ -66,7 +66,7 @@ public sealed interface Command {
     /** Removes a queue entry whose wait has timed out. Ignored if the entry with this ticket is already gone. */
     record Withdraw(Name name, String session, long ticket) implements Command {}
 
-    /** Removes a node that was to stay until it is empty, unless its children have changed since {@code childRevision}. Needs {@link Feature#LEDGERS}. */
+    /** Removes a node that was to stay until it is empty, unless its children have changed since {@code childRevision}. */
     record RemoveEmptied(Name name, long childRevision) implements Command {}
 
     /** Ends a lock-delay that has passed. Ignored if the delay of the hold with this token has already ended. */
@@ -98,13 +98,13 @@ public sealed interface Command {
 
     /**
      * Sets the {@link io.lockservice.cell.table.HeapLimit} of the state, and drops the events that do not fit it. Does not change the
-     * revision. Needs {@link Feature#HEAP_LIMIT}.
+     * revision.
      */
     record LimitHeap(long bytes) implements Command {}
 
     /**
      * Does a chunk of the {@code PendingWork} work of events, sessions and locks. The next chunk of a recursive request is a repeat of its
-     * own command. Needs {@link Feature#CHUNKS}.
+     * own command.
      *
      * @param chunkSize about how many nodes this and each later command may change; at least 1
      * @param turn selects one of the sessions that have ended
@@ -113,14 +113,14 @@ public sealed interface Command {
 
     /**
      * Tells the time of the commands that follow, in milliseconds since 1970. No command lets anything expire by it. Does not change the
-     * revision. Needs {@link Feature#TIMES}.
+     * revision.
      */
     record SetTime(long ms) implements Command {}
 
-    /** Drops earlier versions of files, each with the older ones of its name. Does not change the revision. Needs {@link Feature#HISTORY}. */
+    /** Drops earlier versions of files, each with the older ones of its name. Does not change the revision. */
     record ForgetVersions(List<EventPosition> positions) implements Command {}
 
-    /** Forgets the outcome of an idempotency key that will never be sent again. Needs {@link Feature#HEAP_LIMIT}. */
+    /** Forgets the outcome of an idempotency key that will never be sent again. */
     record ForgetKey(KeyOutcomes.Scope scope, String key) implements Command {}
 
     /** Sessions have acknowledged their events up to these sequence numbers. Does not change the revision. */

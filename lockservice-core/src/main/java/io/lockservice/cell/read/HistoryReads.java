@@ -238,7 +238,7 @@ final class HistoryReads {
     Problem gone(Name name) {
         String why;
         if (!history.rules().hasBegun()) {
-            why = "the cell keeps no history until its upgrade is finished; run lockctl upgrade finish";
+            why = "the history begins with the next write";
         } else if (history.rules().versionsFor(name) == 0) {
             why = "it keeps no history; lockctl history keep turns that on for later changes";
         } else {

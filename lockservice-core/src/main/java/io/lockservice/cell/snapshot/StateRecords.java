@@ -93,10 +93,10 @@ public final class StateRecords {
     /** A bit in the same byte: the record ends with the node's creator, see {@link Feature#OWNERS}. */
     private static final int HAS_CREATOR = 4;
 
-    /** A bit in the same byte: the node's stamp follows, see {@link Feature#TIMES}. */
+    /** A bit in the same byte: the node's stamp follows. */
     private static final int HAS_STAMP = 8;
 
-    /** A bit in the same byte: the node's ledger follows even that, see {@link Feature#LEDGERS}. */
+    /** A bit in the same byte: the node's ledger follows even that. */
     private static final int HAS_LEDGER = 16;
 
     private static final int HAS_FIRST_INSTANCE = 32;

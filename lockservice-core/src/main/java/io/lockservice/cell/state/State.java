@@ -120,12 +120,11 @@ public final class State {
     }
 
     /**
-     * Whether commands use a feature of a version after {@link Feature#LEVELS} that waits for the finish of an upgrade. That finish is a
-     * command which earlier versions cannot read, so every replica begins at the same slot.
+     * Whether commands use a feature of a version after {@link Feature#LEVELS}. The finish of an upgrade is a command, so every replica
+     * begins to use the feature at the same slot.
      */
     public boolean has(Feature feature) {
-        Check.that(
-                feature.waitsForFinish() && feature.version() > Feature.LEVELS.version(), "all replicas agree on it");
+        Check.that(feature.version() > Feature.LEVELS.version(), "all replicas agree on it");
         return level.has(feature);
     }
 

@@ -6,7 +6,6 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
-import io.lockservice.wire.Feature;
 
 /** What the leader's duties need from the replica around them. Called only during a step. */
 public interface DutyHost {
@@ -33,9 +32,9 @@ public interface DutyHost {
 
     /**
      * Asks the replica that received the call from the client to send it again under a new number, because the cell
-     * does not execute it under this one. Returns false if that replica runs a version that cannot do so.
+     * does not execute it under this one.
      */
-    boolean renumber(RequestId requestId);
+    void renumber(RequestId requestId);
 
     /** Tells the replica that received a call what that waits for. That replica says so if the call times out. */
     void delayed(RequestId requestId, String awaited);
@@ -59,9 +58,6 @@ public interface DutyHost {
 
     /** Whether this replica has been elected. It may not be allowed to propose yet. */
     boolean isElected();
-
-    /** Whether the cell uses {@code feature}. Once it does, it always will. */
-    boolean has(Feature feature);
 
     /** Whether this replica holds the leader lease, so that no other replica can lead now. */
     boolean hasLease();

@@ -1,15 +1,14 @@
 package io.lockservice.replica.peers;
 
-import io.lockservice.wire.Feature;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The version that each replica runs, according to its last message since this process started. It decides what a peer is sent.
- * What the cell does is decided by its {@link io.lockservice.cell.command.ClusterVersion}.
+ * The version that each replica runs, according to its last message since this process started. What the cell does
+ * is decided by its {@link io.lockservice.cell.command.ClusterVersion}.
  */
 public final class Versions {
-    /** The version of a replica that has sent nothing yet. It knows no feature. */
+    /** The version of a replica that has sent nothing yet. */
     public static final int UNKNOWN = 0;
 
     private final int self;
@@ -45,10 +44,5 @@ public final class Versions {
     public int of(int replica) {
         Told last = told.get(replica);
         return last == null ? UNKNOWN : last.version();
-    }
-
-    /** Whether {@code replica} can read messages that use {@code feature}. */
-    public boolean knows(int replica, Feature feature) {
-        return feature.isKnownTo(of(replica));
     }
 }

@@ -17,7 +17,6 @@ import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class SendQueueTest {
@@ -27,11 +26,6 @@ final class SendQueueTest {
     private final Pieces pieces = new Pieces();
     private final List<Message> arrived = new ArrayList<>();
     private long nowMs;
-
-    @BeforeEach
-    void meetPeer() {
-        queue.peerJoinsPieces(true);
-    }
 
     private static Message proposal(long slot, int bytes) {
         Value value = Value.batch(List.of(new byte[bytes]));
@@ -131,15 +125,5 @@ final class SendQueueTest {
         add(large);
         carryAll(100);
         assertEquals(List.of(large), arrived);
-    }
-
-    @Test
-    void anEarlierVersionGetsWholeMessagesAndNothingElse() {
-        queue.peerJoinsPieces(false);
-        add(proposal(1, 1 << 20));
-        add(proposal(2, 1 << 20));
-        List<byte[]> envelope = queue.take(nowMs);
-        assertEquals(1, envelope.size());
-        assertEquals(proposal(1, 1 << 20), MessageCodec.read(new WireReader(envelope.get(0))));
     }
 }

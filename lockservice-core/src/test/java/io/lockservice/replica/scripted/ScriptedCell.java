@@ -7,7 +7,6 @@ import io.lockservice.replica.CellId;
 import io.lockservice.replica.CellIdentity;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;
-import io.lockservice.wire.Version;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
@@ -42,7 +41,6 @@ public final class ScriptedCell {
     private final Configuration initialMembers;
     private List<Sent> network = new ArrayList<>();
     private Predicate<Sent> delivered = any -> true;
-    private int paxosVersion = Version.CURRENT;
     private long nowMs;
 
     /**
@@ -107,11 +105,6 @@ public final class ScriptedCell {
         deliverOnly(sent -> some.contains(sent.from()) == some.contains(sent.to()));
     }
 
-    /** From now on messages about the log arrive as if all replicas ran that version. */
-    public void paxosVersion(int version) {
-        paxosVersion = version;
-    }
-
     /** True time in milliseconds since the beginning of the test; clocks may show another. */
     public long nowMs() {
         return nowMs;
@@ -165,8 +158,7 @@ public final class ScriptedCell {
         if (to != null
                 && to.isRunning()
                 && to.running().identity().judge(sender, List.of(sent.message())) == CellIdentity.Verdict.ADMIT) {
-            to.give(new Input.Received(
-                    sent.from(), sent.data(), Math.min(sent.version(), paxosVersion), asReceived(sent.message())));
+            to.give(new Input.Received(sent.from(), sent.data(), sent.version(), asReceived(sent.message())));
         }
     }
 
@@ -175,7 +167,7 @@ public final class ScriptedCell {
             return message;
         }
         WireWriter out = new WireWriter();
-        PaxosMessageCodec.write(consensus.message(), paxosVersion, out);
+        PaxosMessageCodec.write(consensus.message(), out);
         return new Message.Consensus(PaxosMessageCodec.read(new WireReader(out.toBytes())));
     }
 }

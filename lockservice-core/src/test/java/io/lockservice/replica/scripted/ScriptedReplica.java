@@ -46,7 +46,7 @@ public final class ScriptedReplica {
     private long incarnation;
     private Settings settings = Settings.DEFAULT.with(CALLS_MAX_OPEN, 100_000).with(DIGEST_EVERY_SLOTS, 1_000_000);
     private int version = Version.CURRENT;
-    private boolean followsFirstVersion;
+    private int oldestPeer = Version.OLDEST_PEER;
     private @Nullable Replica replica;
     private List<Input> inbox = new ArrayList<>();
     private final Map<Long, Answer> answers = new HashMap<>();
@@ -89,10 +89,14 @@ public final class ScriptedReplica {
                 configuration.with(configuration.member(id).orElseThrow().at(host, bus, http));
     }
 
+    /** Sets the oldest version that later processes accept as a peer, unless they are older themselves. */
+    public void acceptPeersFrom(int oldest) {
+        oldestPeer = oldest;
+    }
+
     /** Stops the process, and starts one that stands in for {@code next}. */
     public void restartAs(int next) {
         stop();
-        followsFirstVersion = incarnation > 0 && (version == Version.FIRST || followsFirstVersion);
         version = next;
         start();
     }
@@ -120,9 +124,8 @@ public final class ScriptedReplica {
                         configuration,
                         100L * id + incarnation,
                         settings)
-                .after(new EarlierProcesses(
-                        Math.max(grantedLeaseMs, leaseMs), maxContentBytes, false, followsFirstVersion, cellId))
-                .running(version);
+                .after(new EarlierProcesses(Math.max(grantedLeaseMs, leaseMs), maxContentBytes, false, cellId))
+                .running(version, Math.min(version, oldestPeer));
         grantedLeaseMs = leaseMs;
         replica = new Replica(own, disk.open(maxContentBytes), disk::replay, nanos);
     }

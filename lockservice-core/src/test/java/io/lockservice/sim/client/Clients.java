@@ -12,7 +12,6 @@ import io.lockservice.sim.invariant.Invariants;
 import io.lockservice.sim.invariant.LocksOutlastFiles;
 import io.lockservice.sim.invariant.PastIsRightOrGone;
 import io.lockservice.sim.invariant.TimersKept;
-import io.lockservice.sim.invariant.VersionKept;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -126,10 +125,10 @@ public final class Clients {
         }
     }
 
-    /** Adds clients that rely on the features that {@code level} promises. */
-    public void addOwners(int count, VersionKept level, SplittableRandom random) {
+    /** Adds clients that rely on the owners of files and sessions. */
+    public void addOwners(int count, SplittableRandom random) {
         for (int id = 1; id <= count; id++) {
-            owners.add(new OwnerClient("o" + id, caller("o" + id, random), random.split(), world, level));
+            owners.add(new OwnerClient("o" + id, caller("o" + id, random), random.split(), world));
         }
     }
 

@@ -12,7 +12,6 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
-import io.lockservice.sim.invariant.VersionKept;
 import io.lockservice.sim.invariant.Violation;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -20,7 +19,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Relies on what version 1 lacks. In one kind of round it writes to the file of its lock, releases the lock, and expects the file.
+ * Relies on the rules that a leader chooses for its writes. In one kind of round it writes to the file of its lock, releases the lock, and expects the file.
  * In the other it registers an instance, and expects that another principal with the same client name cannot take it over.
  */
 final class OwnerClient {
@@ -31,17 +30,14 @@ final class OwnerClient {
     private final Caller caller;
     private final SplittableRandom random;
     private final ClientWorld world;
-    private final VersionKept level;
     private int rounds;
-    private long promise;
     private boolean silent;
 
-    OwnerClient(String client, Caller caller, SplittableRandom random, ClientWorld world, VersionKept level) {
+    OwnerClient(String client, Caller caller, SplittableRandom random, ClientWorld world) {
         this.client = client;
         this.caller = caller;
         this.random = random;
         this.world = world;
-        this.level = level;
     }
 
     void start() {
@@ -54,7 +50,6 @@ final class OwnerClient {
     }
 
     private void round() {
-        promise = level.promise();
         Name name = RegisterClient.name(client + "-" + ++rounds);
         if (random.nextBoolean()) {
             open(random.nextBoolean() ? "alice" : ClientCall.ANONYMOUS, owner -> writeToLock(owner, name));
@@ -100,12 +95,8 @@ final class OwnerClient {
     }
 
     private void check(boolean holds, String otherwise) {
-        if (promise >= 0 && promise == level.promise()) {
-            Violation.unless(holds, OwnerClient.class, "%s", otherwise);
-            world.marks().hit("relied on a feature");
-        } else if (!holds) {
-            world.marks().hit("rules of version 1 seen");
-        }
+        Violation.unless(holds, OwnerClient.class, "%s", otherwise);
+        world.marks().hit("relied on a feature");
     }
 
     /** Goes on with {@code then} after a reply of the wanted type, and with the next round after any other. */

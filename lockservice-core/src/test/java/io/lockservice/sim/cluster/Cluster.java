@@ -99,7 +99,8 @@ public final class Cluster {
                 1_000_000,
                 ReplicaSettings.USUAL_NOTE_EVERY_MS,
                 new EarlierProcesses(0, 0, false),
-                Version.CURRENT);
+                Version.CURRENT,
+                Version.OLDEST_PEER);
         Disk disk = new Disk(scheduler, random.split(), conditions.syncNanos(), conditions.harsh());
         disk.checkpoints()
                 .spare(slot -> hosts().stream()

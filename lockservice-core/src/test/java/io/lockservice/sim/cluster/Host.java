@@ -17,7 +17,6 @@ import io.lockservice.replica.EarlierProcesses;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;
-import io.lockservice.replica.MessageCodec;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.settings.Settings;
 import io.lockservice.wire.Version;
@@ -64,7 +63,7 @@ public final class Host {
     private Tuning tuning;
     private Wording wording = Wording.THIS;
     private int version = Version.CURRENT;
-    private boolean followsFirstVersion;
+    private int oldestPeer = Version.OLDEST_PEER;
     private long contentBytes = Settings.DEFAULT.get(QUOTAS_CONTENT_BYTES);
     private long heapBytes;
     private int priority;
@@ -152,7 +151,6 @@ public final class Host {
         note("loses its disk");
         dataIncarnation += 1_000;
         lostSlot = 0;
-        followsFirstVersion = false;
         storedId = CellId.NONE;
         disk.wipe();
         around.observer.wiped(this);
@@ -223,7 +221,8 @@ public final class Host {
                 settings.chunkSize(),
                 settings.noteEveryMs(),
                 settings.earlier(),
-                settings.version());
+                settings.version(),
+                settings.oldestPeer());
     }
 
     /** Sets the settings of the next process. */
@@ -237,10 +236,20 @@ public final class Host {
         wording = next;
     }
 
-    /** Kills the process. The next one stands in for that version: it uses no later features, and gets no later messages. */
+    /** Kills the process. The next one stands in for that version. */
     public void install(int nextVersion) {
         crash();
         version = nextVersion;
+    }
+
+    /** Sets the oldest version that later processes accept as a peer, unless they are older themselves. */
+    public void acceptPeersFrom(int oldest) {
+        oldestPeer = oldest;
+    }
+
+    /** The oldest version that the process accepts as a peer. */
+    public int oldestPeer() {
+        return Math.min(version, oldestPeer);
     }
 
     /** The version that the process runs, or the next one if it is down. */
@@ -318,7 +327,6 @@ public final class Host {
         long process = incarnation;
         long leaseMs = tuning.values().get(PAXOS_LEASE_MS);
         longestLeaseMs = Math.max(longestLeaseMs, leaseMs);
-        followsFirstVersion |= version == Version.FIRST;
         running = new Tuning(tuning.values().with(QUOTAS_CONTENT_BYTES, contentBytes), tuning.nodesPerStep())
                 .of(
                         settings,
@@ -328,13 +336,9 @@ public final class Host {
                         dataIncarnation,
                         settings.seed() + incarnation,
                         new EarlierProcesses(
-                                longestLeaseMs,
-                                tuning.values().getInt(FILES_MAX_CONTENT_BYTES),
-                                false,
-                                followsFirstVersion,
-                                storedId))
+                                longestLeaseMs, tuning.values().getInt(FILES_MAX_CONTENT_BYTES), false, storedId))
                 .withPriority(priority)
-                .running(version);
+                .running(version, oldestPeer());
         around.scheduler.after(clock.trueDuration(longestLeaseMs * Scheduler.MS), () -> {
             if (process == incarnation && subject != null) {
                 longestLeaseMs = leaseMs;
@@ -460,7 +464,7 @@ public final class Host {
     }
 
     void arrived(Network.Sender from, Message message) {
-        if (subject != null && MessageCodec.isKnownTo(version, message) && subject.admits(from, message)) {
+        if (subject != null && subject.admits(from, message)) {
             around.observer.arrived(from.id(), this, message);
             offer(new Input.Received(from.id(), from.dataIncarnation(), from.version(), message));
         }

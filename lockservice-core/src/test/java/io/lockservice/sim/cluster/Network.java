@@ -2,7 +2,6 @@ package io.lockservice.sim.cluster;
 
 import io.lockservice.replica.CellId;
 import io.lockservice.replica.Message;
-import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -66,7 +65,6 @@ public final class Network {
         return new SlowLine(
                 scheduler,
                 speed,
-                Feature.PIECES.isKnownTo(from.version()),
                 () -> random.nextDouble() < weather.lossChance(),
                 message -> deliver(from, to, message));
     }

@@ -27,18 +27,12 @@ final class SlowLine {
     private boolean isSending;
     private long carriedBytes;
 
-    SlowLine(
-            Scheduler scheduler,
-            Speed speed,
-            boolean cutsPieces,
-            BooleanSupplier losesEnvelope,
-            Consumer<Message> destination) {
+    SlowLine(Scheduler scheduler, Speed speed, BooleanSupplier losesEnvelope, Consumer<Message> destination) {
         this.scheduler = scheduler;
         this.speed = speed;
         this.losesEnvelope = losesEnvelope;
         this.destination = destination;
         queue = new SendQueue(speed.leastEnvelopeBytes());
-        queue.peerJoinsPieces(cutsPieces);
     }
 
     void send(Message message) {

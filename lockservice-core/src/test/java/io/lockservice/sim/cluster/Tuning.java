@@ -28,6 +28,7 @@ public record Tuning(Settings values, int nodesPerStep) {
                 chunkSize,
                 noteEveryMs,
                 earlier,
-                replica.version());
+                replica.version(),
+                replica.oldestPeer());
     }
 }

@@ -6,7 +6,6 @@ import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;
 import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Observer;
-import io.lockservice.wire.Feature;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -78,9 +77,7 @@ public final class CallsGetTheirTime implements Observer {
                 Long deadline = open.remove(respond.callId());
                 boolean isGivenUp = respond.answer().reply() instanceof Reply.Failed failed
                         && failed.problem().code().isUnanswered()
-                        && !(isExcused && failed.problem().detail().contains("no longer known"))
-                        // Version 1 cannot send a call again under a new number, and gets this code instead.
-                        && Feature.RENUMBERING.isKnownTo(host.version());
+                        && !(isExcused && failed.problem().detail().contains("no longer known"));
                 Violation.unless(
                         !isGivenUp || deadline == null || host.localNow() >= deadline,
                         CallsGetTheirTime.class,

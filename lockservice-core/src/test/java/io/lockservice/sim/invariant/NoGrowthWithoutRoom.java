@@ -123,10 +123,13 @@ final class NoGrowthWithoutRoom implements Observer {
         }
     }
 
-    /** After an upgrade is finished, a replica ignores the messages of earlier versions. */
+    /** A replica ignores the messages of a version that is too old for it or for its cell. */
     private static boolean isTooOld(Host host, int version) {
         return host.subject() instanceof ProductionReplica running
-                && version < running.replica().state().level().oldest();
+                && version
+                        < Math.max(
+                                host.oldestPeer(),
+                                running.replica().state().level().oldest());
     }
 
     private void noteNewest(RequestId requestId) {

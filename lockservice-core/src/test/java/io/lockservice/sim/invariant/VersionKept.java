@@ -7,47 +7,28 @@ import io.lockservice.replica.Input;
 import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Observer;
 import io.lockservice.sim.cluster.ProductionReplica;
-import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
 
 /**
- * A leader never serves at a lower level than the cell had before, and the way back stays open until an operator finishes the
- * upgrade. Also tells clients which features they may rely on.
+ * A leader never serves at a lower level than the cell had before, or than its oldest peer needs. A replica never follows a leader that is
+ * too old to be its peer. A downgrade to an accepted version remains possible until an operator finishes the upgrade.
  */
 public final class VersionKept implements Observer {
-    private final List<Host> hosts;
+    private final int oldestPeer;
     private final int wayBack;
+    private final Map<Integer, Integer> leaders = new HashMap<>();
     private ClusterVersion highest = ClusterVersion.NONE;
     private boolean wasAskedToFinish;
-    private boolean isPromised;
-    private long promise;
 
-    /**
-     * Checks a cell whose replicas all run {@code firstVersion} at first.
-     *
-     * @param wayBack the version up to which the oldest version may rise without an operator
-     */
-    public VersionKept(List<Host> hosts, int firstVersion, int wayBack) {
-        this.hosts = hosts;
-        this.wayBack = wayBack;
-        this.isPromised = Feature.OWNERS.isKnownTo(firstVersion);
-    }
-
-    /**
-     * A number that stays the same for as long as the cell must keep what is written to a lock's file, and must tell principals
-     * apart. Negative while it need not, because version 1 may lead or has held the level back.
-     */
-    public long promise() {
-        return isPromised ? promise : -1;
-    }
-
-    @Override
-    public void started(Host host) {
-        if (host.version() == Version.FIRST) {
-            isPromised = false;
-            promise++;
-        }
+    /** Checks a cell whose replicas all run {@code firstVersion} at first. */
+    public VersionKept(int firstVersion, int oldestPeer) {
+        this.oldestPeer = oldestPeer;
+        this.wayBack = Math.max(firstVersion, oldestPeer);
     }
 
     @Override
@@ -59,6 +40,7 @@ public final class VersionKept implements Observer {
         if (!(host.subject() instanceof ProductionReplica running) || host.version() != Version.CURRENT) {
             return;
         }
+        checkLeader(host, running.replica().status().leader(), inputs);
         ClusterVersion level = running.replica().state().level();
         Violation.unless(
                 wasAskedToFinish || level.oldest() <= wayBack,
@@ -68,15 +50,33 @@ public final class VersionKept implements Observer {
                 level);
         if (running.holdsLease(host.localNow()) && !host.isToldOfJump()) {
             Violation.unless(
-                    level.isRecorded() && level.equals(level.atLeast(highest)),
+                    level.oldest() >= oldestPeer && level.equals(level.atLeast(highest)),
                     VersionKept.class,
-                    "replica %d serves at %s, but the cell had %s",
+                    "replica %d serves at %s, but the cell had %s and its oldest peer is %d",
                     host.id(),
                     level,
-                    highest);
+                    highest,
+                    oldestPeer);
             highest = level;
         }
-        isPromised = isPromised
-                || (highest.has(Feature.OWNERS) && hosts.stream().noneMatch(each -> each.version() == Version.FIRST));
+    }
+
+    private void checkLeader(Host host, int leader, List<Input> inputs) {
+        if (Objects.equals(leaders.put(host.id(), leader), leader)) {
+            return;
+        }
+        // A late message of the leader's earlier process can arrive in the same step.
+        inputs.stream()
+                .flatMapToInt(each -> each instanceof Input.Received received && received.from() == leader
+                        ? IntStream.of(received.version())
+                        : IntStream.empty())
+                .max()
+                .ifPresent(version -> Violation.unless(
+                        version >= oldestPeer,
+                        VersionKept.class,
+                        "replica %d follows replica %d, which runs version %d",
+                        host.id(),
+                        leader,
+                        version));
     }
 }

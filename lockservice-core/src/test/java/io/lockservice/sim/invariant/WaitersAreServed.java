@@ -4,12 +4,11 @@ import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Node;
-import io.lockservice.wire.Feature;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first waiter of a lock gets it soon once the holders allow that. A leader needs {@link Feature#CHUNKS} to make a grant that a command
- * has left out. From its first chunk on, such a grant is unfinished work, which {@link WorkFinishes} checks.
+ * The first waiter of a lock gets it soon once the holders allow that. A leader makes a grant that a command has left out in a later
+ * chunk. From its first chunk on, such a grant is unfinished work, which {@link WorkFinishes} checks.
  */
 public final class WaitersAreServed implements ChosenLog.Reader {
     /** Every client may have a call in the log before the chunk. */
@@ -19,9 +18,7 @@ public final class WaitersAreServed implements ChosenLog.Reader {
 
     @Override
     public void applied(Command command, Applied applied, StateMachine state) {
-        boolean isOwed = state.level().has(Feature.CHUNKS)
-                && state.pendingWork().changeCount() == 0
-                && !(command instanceof Command.StartEpoch);
+        boolean isOwed = state.pendingWork().changeCount() == 0 && !(command instanceof Command.StartEpoch);
         Node lock = isOwed ? grantable(state) : null;
         commands = lock == null ? 0 : commands + 1;
         Violation.unless(

@@ -31,10 +31,20 @@ final class Mutants {
 
             // Versions and refusals
             new Mutant(
-                    "a member that was not heard from counts as version 1",
+                    "a leader serves without finishing an old upgrade",
                     "replica/VersionDuties",
-                    "return level().has(feature) &&",
-                    "return members().stream().allMatch(each -> versions.knows(each.id(), feature)) && level().has(feature) &&"),
+                    "propose(level().atLeast(ClusterVersion.of(oldestPeer)));",
+                    "propose(level());"),
+            new Mutant(
+                    "a replica accepts an outdated peer",
+                    "replica/VersionDuties",
+                    "version != Versions.UNKNOWN && version < oldestPeer;",
+                    "false;"),
+            new Mutant(
+                    "a leader proposes writes with old rules",
+                    "leader/admission/WriteAdmission",
+                    "Feature.NEWEST_RULES",
+                    "Feature.CHECKED_SIZES.rules()"),
             new Mutant(
                     "a name serves as the id of a cell",
                     "replica/CellIdentity",

@@ -163,13 +163,12 @@ public final class Caller {
         }
     }
 
-    /** The same for what a team could do too if the cell had {@link io.lockservice.wire.Feature#TEAM_RIGHTS} and strict ACLs. */
+    /** The same for what a team could do too if the cell had strict ACLs. */
     public void requireOperatorForNow() {
         if (!identity().isOperator()) {
             throw new ProblemException(
                     ProblemCode.PERMISSION_DENIED,
-                    "only operators may do this until the cell has finished its upgrade and has strict ACLs; ask one, who can run"
-                            + " lockctl upgrade finish and lockctl acl strict");
+                    "only operators may do this until the cell has strict ACLs; ask one, who can run lockctl acl strict");
         }
     }
 

@@ -151,12 +151,8 @@ final class CheckState {
         }
     }
 
-    /**
-     * What is to be written, or null for nothing. The write has no effect once another leader has followed that of {@code epoch}.
-     *
-     * @param notesTime whether the cell has {@link io.lockservice.wire.Feature#TIMER_NOTES}
-     */
-    Request.@Nullable Transaction write(long epoch, long nowNanos, boolean notesTime) {
+    /** What is to be written, or null for nothing. The write has no effect once another leader has followed that of {@code epoch}. */
+    Request.@Nullable Transaction write(long epoch, long nowNanos) {
         Registration registration = files.registration();
         HealthCheck check = files.check();
         Result stored = files.checkVerdict();
@@ -171,7 +167,7 @@ final class CheckState {
         }
         Health health = skips == 0 ? verdict(check, stored.health()) : stored.health();
         String skipped = skipped(stored.skipped());
-        boolean counts = notesTime && isDown() && !health.isUp() && skipped == null && registration.session() == null;
+        boolean counts = isDown() && !health.isUp() && skipped == null && registration.session() == null;
         long downMs = counts ? TimeUnit.NANOSECONDS.toMillis(nowNanos - downSinceNanos) : 0;
         long noteEveryMs =
                 Math.max(SHORTEST_NOTE_MS, Math.min(LONGEST_NOTE_MS, check.get(Amount.REMOVE_AFTER_MS) / 10));

@@ -91,7 +91,7 @@ final class IndirectProbes {
             return replies.get(0);
         } else if (!unreached.isEmpty()) {
             String reason = unreached.get(0).reason();
-            if (with(found, Finding.UNREACHED, Finding.NOT_PASSED).size() > 1 || obstacles.isEmpty()) {
+            if (unreached.size() > 1 || obstacles.isEmpty()) {
                 return ProbeResult.failed(reason);
             }
             ProbeResult obstacle = obstacles.get(0);
@@ -100,9 +100,6 @@ final class IndirectProbes {
                     : ProbeResult.unable("no second replica confirms that " + reason);
         } else if (!obstacles.isEmpty()) {
             return ProbeResult.unable(obstacles.get(0).reason());
-        } else if (!with(found, Finding.NOT_PASSED).isEmpty()) {
-            return ProbeResult.unable(
-                    "the address is not in the leader's checks.allowedNetworks, and replicas of the former version give no reason");
         }
         return isFromAll && !with(found, Finding.OUTSIDE).isEmpty()
                 ? ProbeResult.failed(Prober.OUTSIDE.reason())

@@ -135,11 +135,6 @@ final class StateMeters {
                 "writes",
                 "Writes that are waiting for clients to invalidate their cache entries. Only the leader counts them",
                 () -> replica.get().duties().waitingWrites());
-        register.gauge(
-                "lockservice.leases.stretched",
-                MeterRegistrar.BOOLEAN,
-                "1 if leases may be longer than their sessions requested, because a leader that ran version 1 was overloaded",
-                () -> MeterRegistrar.number(replica.get().duties().leasesStretched()));
         addHiccups(register, () -> replica.get().hiccups());
     }
 

@@ -30,6 +30,7 @@ public enum DataFile {
     PAST("past", true),
     DIFFERS("differs", true),
     FIRST_LIMIT("first-limit", true),
+    /** Earlier releases wrote this file. Nothing reads it. */
     FOLLOWS_FIRST("follows-first", true),
     /** Comes last, so that a directory into which data are moved has it only once they are complete. */
     IDENTITY("identity", true);

@@ -21,16 +21,12 @@ record Version1ContentLimit(long process, int maxContentBytes) {
     /**
      * Updates the record when process {@code next} starts on data that process {@code last} used. Call this before the
      * new incarnation is stored.
-     *
-     * @return whether process {@code last} knew this file
      */
-    static boolean nextProcess(Path directory, long last, long next) throws IOException {
-        Version1ContentLimit known = read(directory);
-        if (known == null || known.process < last) {
-            return false;
+    static void nextProcess(Path directory, long last, long next) throws IOException {
+        Integer known = recorded(directory, last);
+        if (known != null) {
+            new Version1ContentLimit(next, known).write(directory);
         }
-        new Version1ContentLimit(next, known.maxContentBytes).write(directory);
-        return true;
     }
 
     /**

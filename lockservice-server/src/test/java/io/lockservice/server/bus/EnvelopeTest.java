@@ -39,20 +39,25 @@ class EnvelopeTest {
         }
     }
 
-    /** The bytes of format 1. Replicas of other versions read them, so they must not change. */
+    /** A replica must recognize a peer of version 1, so that it can say why it refuses that peer. */
     @Test
-    void theBytesAreThoseOfFormat1() {
-        assertEquals("0101610102000000000000000703010109", bytesOf(Version.FIRST));
+    void anEnvelopeWithoutAVersionIsFromVersion1() {
+        byte[] body = HexFormat.of().parseHex("0101610102000000000000000703010109");
+        CRC32C checksum = new CRC32C();
+        checksum.update(body);
+        byte[] sealed = ByteBuffer.allocate(body.length + Integer.BYTES)
+                .put(body)
+                .putInt((int) checksum.getValue())
+                .array();
+        assertEquals(Version.FIRST, Envelope.open(sealed).version());
     }
 
-    /** A replica of version 1 reads only the sender's id and ignores the bits above it. */
     @Test
     void theVersionStandsInSpareBitsOfTheSender() {
         assertEquals("0101618180808080808080800402000000000000000703010109", bytesOf(2));
         Envelope opened = Envelope.open(sealed(2));
         assertEquals(1, opened.sender());
         assertEquals(2, opened.version());
-        assertEquals(Version.FIRST, Envelope.open(sealed(Version.FIRST)).version());
     }
 
     @Test

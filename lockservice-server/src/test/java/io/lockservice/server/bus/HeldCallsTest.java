@@ -18,12 +18,14 @@ import io.lockservice.process.Waiting;
 import io.lockservice.replica.CellId;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.MessageCodec;
+import io.lockservice.replica.line.Pieces;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -41,9 +43,13 @@ final class HeldCallsTest {
     /** The ids of the calls and answers on the wire, and the slots of the proposals. */
     private final List<Long> sent = new ArrayList<>();
 
+    private final Pieces pieces = new Pieces();
     private long nowMs;
     private final Peer peer = new Peer(1, 2, WINDOW, () -> nowMs, envelope -> {
-        Envelope.open(envelope).messages().forEach(bytes -> note(MessageCodec.read(new WireReader(bytes))));
+        Envelope.open(envelope).messages().stream()
+                .map(bytes -> pieces.join(MessageCodec.read(new WireReader(bytes))))
+                .filter(Objects::nonNull)
+                .forEach(this::note);
         Promise<Void> written = Promise.promise();
         writes.add(written);
         return written.future();

@@ -5,11 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.replica.CellId;
+import io.lockservice.replica.Message;
+import io.lockservice.replica.MessageCodec;
 import io.lockservice.replica.line.Lane;
 import io.lockservice.replica.line.SendQueue;
 import io.lockservice.server.LogLines;
+import io.lockservice.wire.WireReader;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.NoRouteToHostException;
 import java.util.ArrayList;
@@ -47,17 +51,14 @@ class PeerTest {
             peer.send(message, Lane.BULK, null);
         }
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
-        assertEquals(2, wire.size(), "what the bus has cannot be overtaken");
+        assertEquals(List.of(), arrived(), "the bus gets little, so that a heartbeat can overtake the rest");
         takeAll();
-        assertEquals(5, wire.size());
-        int next = 0;
         for (int i = 0; i < wire.size(); i++) {
             assertEquals(i + 1, wire.get(i).number());
-            for (byte[] message : wire.get(i).messages()) {
-                assertEquals(next++, message[0]);
-            }
         }
-        assertEquals(10, next);
+        assertEquals(
+                List.of(0, 1, 2, 3, 4, 5, 6, 7, 8, 9),
+                arrived().stream().map(each -> (int) each[0]).toList());
     }
 
     /** With two known addresses, a second report would select the failed one again. */
@@ -66,7 +67,7 @@ class PeerTest {
         List<Long> reports = new ArrayList<>();
         peer.whenUnwritten(() -> reports.add(nowMs));
         for (int i = 0; i < 4; i++) {
-            peer.send(new byte[100_000], Lane.BULK, null);
+            peer.send(new byte[100], Lane.BULK, null);
             peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         }
         assertTrue(writes.size() > 1);
@@ -75,14 +76,13 @@ class PeerTest {
     }
 
     @Test
-    void aMessageLargerThanAnEnvelopeGoesAlone() {
+    void aMessageLargerThanAnEnvelopeGoesInPieces() {
         peer.send(new byte[1], Lane.BULK, null);
         peer.send(new byte[SendQueue.MAX_ENVELOPE_BYTES + 1], Lane.BULK, null);
         peer.send(new byte[1], Lane.BULK, null);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         takeAll();
-        assertEquals(
-                List.of(1, 1, 1), wire.stream().map(e -> e.messages().size()).toList());
+        assertEquals(List.of(1, SendQueue.MAX_ENVELOPE_BYTES + 1, 1), arrivedLengths());
     }
 
     @Test
@@ -104,11 +104,12 @@ class PeerTest {
         assertTrue(status.pendingBytes() > WINDOW / 2);
         assertTrue(status.pendingBytes() <= WINDOW + 10 * Envelope.MAX_OVERHEAD_BYTES);
         takeAll();
-        assertEquals(10, peer.status().sentMessages());
+        assertEquals(10, arrived().size());
         assertEquals(0, peer.status().pendingBytes());
         peer.send(new byte[100_000], Lane.BULK, null);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
-        assertEquals(11, peer.status().sentMessages());
+        takeAll();
+        assertEquals(11, arrived().size());
     }
 
     /** The lease of a leader depends on heartbeats, and it repeats messages that are not answered in time. */
@@ -123,10 +124,9 @@ class PeerTest {
         assertTrue(peer.status().pendingBytes() < 1_110_000, () -> "pending: " + peer.status());
         peer.send(new byte[7], Lane.URGENT, null);
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
-        int before = wire.size();
         takeAll();
-        assertEquals(7, wire.get(before).messages().get(0).length);
-        assertEquals(1 + 8 + 2, peer.status().sentMessages(), "of those that had left some fit in again");
+        assertEquals(7, arrivedLengths().getFirst());
+        assertEquals(1 + 8, arrived().size());
     }
 
     @Test
@@ -136,9 +136,8 @@ class PeerTest {
         }
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         peer.send(new byte[100_001], Lane.BULK, null);
-        int before = wire.size();
         takeAll();
-        assertEquals(100_001, wire.get(before).messages().get(0).length);
+        assertEquals(100_001, arrivedLengths().getFirst());
     }
 
     @Test
@@ -149,7 +148,32 @@ class PeerTest {
         peer.flush("paris", CellId.NONE, new Incarnation(77, 7));
         List.copyOf(writes).forEach(each -> each.fail("connection reset"));
         assertEquals(0, peer.status().pendingBytes());
-        assertEquals(8, peer.status().sentMessages() + peer.status().droppedMessages());
+        assertEquals(8, arrived().size() + peer.status().droppedMessages());
+    }
+
+    /** The complete messages on the wire. The test's own messages begin with a number below 10, unlike those that the queue adds. */
+    private List<byte[]> arrived() {
+        List<byte[]> whole = new ArrayList<>();
+        ByteArrayOutputStream ofLog = new ByteArrayOutputStream();
+        ByteArrayOutputStream ofCall = new ByteArrayOutputStream();
+        for (byte[] bytes :
+                wire.stream().flatMap(each -> each.messages().stream()).toList()) {
+            if (bytes[0] < 10) {
+                whole.add(bytes);
+            } else if (MessageCodec.read(new WireReader(bytes)) instanceof Message.Piece piece) {
+                ByteArrayOutputStream joined = piece.isOfCall() ? ofCall : ofLog;
+                joined.writeBytes(piece.bytes());
+                if (joined.size() == piece.length()) {
+                    whole.add(joined.toByteArray());
+                    joined.reset();
+                }
+            }
+        }
+        return whole;
+    }
+
+    private List<Integer> arrivedLengths() {
+        return arrived().stream().map(each -> each.length).toList();
     }
 
     private void takeAll() {

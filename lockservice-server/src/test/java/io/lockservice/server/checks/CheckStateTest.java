@@ -31,7 +31,6 @@ final class CheckStateTest {
 
     private final CheckState tracked = new CheckState(new Name("/ls/paris/services/web/a"));
     private long nowNanos;
-    private boolean notesTime;
 
     private void stored(@Nullable Health result, @Nullable Drain drain, @Nullable String session) {
         HealthCheck check = HealthCheck.of(
@@ -51,7 +50,7 @@ final class CheckStateTest {
     /** What is written after these outcomes. */
     private String after(ProbeResult... outcomes) {
         List.of(outcomes).forEach(tracked::count);
-        Request.Transaction write = tracked.write(4, nowNanos, notesTime);
+        Request.Transaction write = tracked.write(4, nowNanos);
         if (write == null) {
             return "nothing";
         }
@@ -78,7 +77,7 @@ final class CheckStateTest {
         stored(FAILING, null, null);
         assertEquals("nothing", after(FAILED, FAILED));
         nowNanos += DAY_NANOS;
-        assertEquals("nothing", after(SKIPPED, SKIPPED));
+        assertEquals("down", after(SKIPPED, SKIPPED), "the write only notes for how long it is down");
         assertEquals("down", after(SKIPPED));
 
         storedAs(new InstanceFiles.Result(
@@ -122,7 +121,7 @@ final class CheckStateTest {
         assertEquals("nothing", after(FAILED, FAILED));
         nowNanos += DAY_NANOS;
         tracked.forgetOutcomes();
-        assertEquals("nothing", after(FAILED));
+        assertEquals("down", after(FAILED), "the write only notes for how long it is down");
         assertEquals("delete a", after(FAILED));
     }
 
@@ -140,7 +139,6 @@ final class CheckStateTest {
 
     @Test
     void aRestartedReplicaGoesOnFromTheNotedTime() {
-        notesTime = true;
         stored(null, null, null);
         storedAs(downFor(Duration.ofHours(20)));
         nowNanos += Duration.ofMinutes(59).toNanos();
@@ -157,7 +155,6 @@ final class CheckStateTest {
 
     @Test
     void aDrainOrARecoveryDropsTheNotedTime() {
-        notesTime = true;
         stored(null, null, null);
         storedAs(downFor(Duration.ofHours(20)));
         assertEquals("up", after(ProbeResult.PASSED, ProbeResult.PASSED, ProbeResult.PASSED));
@@ -177,7 +174,7 @@ final class CheckStateTest {
     }
 
     private String written() {
-        Request.Transaction write = Objects.requireNonNull(tracked.write(4, nowNanos, notesTime));
+        Request.Transaction write = Objects.requireNonNull(tracked.write(4, nowNanos));
         return new String(((Request.WriteFile) write.then().get(0)).content().bytes(), StandardCharsets.UTF_8);
     }
 

@@ -14,7 +14,6 @@ final class IndirectProbesTest {
         "UNREACHED FAILED PASSED, true, PASSED",
         "NOT_ALLOWED FAILED LATE, true, FAILED",
         "UNREACHED UNREACHED LATE, true, FAILED",
-        "UNREACHED NOT_PASSED LATE, true, FAILED",
         "UNREACHED, true, FAILED",
         "UNREACHED NOT_ALLOWED OUTSIDE, true, FAILED",
         "UNREACHED UNREACHED UNABLE, true, FAILED",
@@ -27,8 +26,7 @@ final class IndirectProbesTest {
         "OUTSIDE UNABLE, true, UNABLE",
         "UNREACHED LATE NOT_ALLOWED, true, UNABLE",
         "UNABLE UNABLE UNABLE, true, UNABLE",
-        "NOT_ALLOWED NOT_ALLOWED NOT_ALLOWED, true, UNABLE",
-        "NOT_ALLOWED NOT_PASSED NOT_PASSED, true, UNABLE"
+        "NOT_ALLOWED NOT_ALLOWED NOT_ALLOWED, true, UNABLE"
     })
     void onlyWhatAnInstanceDidIsAFailure(String findings, boolean isFromAll, Finding decided) {
         List<ProbeResult> found = Stream.of(findings.split(" "))

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.derived.DerivedState;
 import io.lockservice.derived.ReplicaProbe;
 import io.lockservice.process.CellProcesses;
-import io.lockservice.process.Release;
 import io.lockservice.process.Waiting;
 import io.lockservice.server.backup.Restoration;
 import io.lockservice.server.config.ConfigFile;
@@ -123,21 +122,10 @@ final class ObserverProcessesTest {
     }
 
     @Test
-    void anObserverWaitsForTheUpgradeAndStopsIfItsHeapIsTooSmall() throws Exception {
-        cell.useRelease(Release.PREVIOUS);
-        cell.startAlone(1);
-        cell.awaitLeader(0);
-        // Without a checkpoint, the next start may find no slot chosen, and take the cell for a new one.
-        assertEquals(200, send(1, "GET", "/v1/cell/checkpoint", "").statusCode());
-        cell.kill(1);
-        cell.useCurrent();
+    void anObserverStopsIfItsHeapIsTooSmall() throws Exception {
         cell.start(1);
         cell.startThrough("env", "_JAVA_OPTIONS=-Xmx96m");
         cell.start(2);
-        await(2, "/health/ready", "finished its upgrade");
-        await(1, "/v1/cell", "upgrade finish");
-        assertEquals(0, cell.awaitCell(any -> true).path("observers").size());
-        assertEquals(202, send(1, "POST", "/v1/cell/upgrade/finish", "").statusCode());
         awaitObserver(2);
 
         for (int i = 0; i < 200 && cell.process(2).isAlive(); i++) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.CellProcesses;
-import io.lockservice.process.Release;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -57,15 +56,6 @@ final class SmallHeapTest {
                 new CellProcesses(directory, MIN_HEAP, "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError")) {
             cell.members(1);
             cell.configure("files: {maxContentBytes: 2000000}\nhttp: {maxBodyBytes: 4000000}");
-            // An older release founds the cell, so that the cell may go back to it with the checkpoint.
-            cell.useRelease(Release.PREVIOUS);
-            cell.start(1);
-            cell.awaitLeader(0);
-            // Without a checkpoint, the next start may find no slot chosen, and take the cell for a new one.
-            RetryingClient founder = new RetryingClient(cell, 1, () -> {}).patient();
-            founder.ask("GET", "/v1/cell/checkpoint", null, new byte[0]);
-            cell.kill(1);
-            cell.useCurrent();
             cell.start(1);
             cell.awaitAnswer(1);
             RetryingClient client = new RetryingClient(cell, 1, () -> {}).patient();
@@ -78,8 +68,6 @@ final class SmallHeapTest {
                             .send(backup, BodyHandlers.discarding())
                             .statusCode());
             assertLives(cell, 1);
-            restartAndRead(cell, client);
-            cell.useRelease(Release.PREVIOUS);
             restartAndRead(cell, client);
         }
     }

@@ -4,10 +4,8 @@ import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
-import io.lockservice.server.zookeeper.wire.ErrorCode;
 import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.FrameWriter;
-import io.lockservice.server.zookeeper.wire.Reason;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -17,7 +15,6 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import javax.security.auth.login.LoginException;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +24,6 @@ public final class Logins {
     private static final int MAX_BYTES = 16 << 10;
 
     private final Set<String> superusers;
-    private final BooleanSupplier hasRanges;
     private final String host;
     private final String address;
 
@@ -40,11 +36,9 @@ public final class Logins {
     /**
      * @param host the client's IP address
      * @param certificates its chain, which the cell has accepted. Empty if it has none
-     * @param hasRanges whether the cell can check the scheme {@code ip} yet
      */
-    public Logins(Set<String> superusers, String host, List<X509Certificate> certificates, BooleanSupplier hasRanges) {
+    public Logins(Set<String> superusers, String host, List<X509Certificate> certificates) {
         this.superusers = superusers;
-        this.hasRanges = hasRanges;
         this.host = host;
         IpRange own = IpRange.of(host.replaceFirst("%.*", ""));
         this.address = own == null ? "" : own.first();
@@ -135,13 +129,6 @@ public final class Logins {
 
     /** The value of the attribute for an ACL that this client sets. Throws an {@link ErrorReply} if it cannot have one. */
     public String attribute(ZnodeAcl acl) {
-        if (acl.namesAddresses() && !hasRanges.getAsBoolean()) {
-            throw new ErrorReply(
-                    ErrorCode.INVALID_ACL,
-                    Reason.UPGRADE,
-                    "a replica of the previous version could not check an ACL of the scheme ip; upgrade all replicas, and run:"
-                            + " lockctl upgrade finish");
-        }
         return acl.attribute(ids);
     }
 

@@ -179,10 +179,6 @@ public record ZnodeAcl(List<Entry> entries) {
         return new ErrorReply(ErrorCode.INVALID_ACL, Reason.ACL, why);
     }
 
-    boolean namesAddresses() {
-        return entries.stream().anyMatch(entry -> entry.id().scheme().equals(IP));
-    }
-
     /** Only who may change an ACL sees the hashes of its passwords. */
     public FrameWriter write(FrameWriter out, boolean showsHashes) {
         out.int32(entries.size());

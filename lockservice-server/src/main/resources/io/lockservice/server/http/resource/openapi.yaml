@@ -844,7 +844,7 @@ paths:
       operationId: turnOnStrictAcls
       tags: [cell]
       summary: Turn on strict ACLs in a cell that was created by an earlier version
-      description: Operators only, after the upgrade is finished. This cannot be undone. A new cell has strict ACLs from the start.
+      description: Operators only. This cannot be undone. A new cell has strict ACLs from the start.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
@@ -2729,7 +2729,7 @@ components:
           default: 86400000
           description: >-
             the cell removes an instance without a session after it has been down for this long. A drain stops this timer. The timer
-            continues after a restart of the cell, but can expire late. Until the upgrade to version 9 is finished, a restart resets it
+            continues after a restart of the cell, but can expire late
     DrainRequest:
       type: object
       additionalProperties: false
@@ -2750,7 +2750,7 @@ components:
         host: {type: string, maxLength: 255}
         bus: {type: integer, minimum: 1, maximum: 65535, description: the port for other replicas}
         http: {type: integer, minimum: 1, maximum: 65535, description: the port for clients}
-        observer: {type: boolean, default: false, description: the replica does not vote. Requires a finished upgrade}
+        observer: {type: boolean, default: false, description: the replica does not vote}
 
     # Responses. Later versions may add fields, and values to each x-extensible-enum.
     OpenedSession:
@@ -3522,7 +3522,7 @@ components:
         priority: {type: [integer, 'null'], description: the replica with the highest priority is the preferred leader}
         hears:
           type: array
-          description: Whether this replica receives messages from each other replica. Empty if unknown, as with a leader before version 9.
+          description: Whether this replica receives messages from each other replica. Empty if unknown.
           items: {$ref: '#/components/schemas/ReplicaLink'}
     ReplicaLink:
       type: object

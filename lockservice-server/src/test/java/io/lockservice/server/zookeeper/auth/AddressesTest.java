@@ -2,19 +2,15 @@ package io.lockservice.server.zookeeper.auth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.server.zookeeper.auth.ZnodeAcl.Permission;
-import io.lockservice.server.zookeeper.wire.ErrorReply;
-import io.lockservice.server.zookeeper.wire.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import javax.security.auth.login.LoginException;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,7 +34,7 @@ class AddressesTest {
         "fe80::/10,        fe80:0:0:0:1:2:3:4%eth0,    true"
     })
     void aNetworkGivesItsPermissionToItsAddresses(String network, String host, boolean isWithin) {
-        Logins client = new Logins(Set.of(), host, List.of(), () -> true);
+        Logins client = new Logins(Set.of(), host, List.of());
         Ledger ledger = Ledger.created(1, false, Map.of(ZnodeAcl.ATTRIBUTE, client.attribute(writers(network))));
         assertEquals(writers(network), ZnodeAcl.of(ledger));
         for (Permission each : Permission.values()) {
@@ -52,7 +48,7 @@ class AddressesTest {
     @CsvSource({"128.0.0.0/1", "::/0"})
     void noNameOfALoginLiesInANetwork(String network) throws LoginException {
         for (int length = 0; length < 40; length++) {
-            Logins client = new Logins(Set.of(), "10.0.0.1", List.of(), () -> true);
+            Logins client = new Logins(Set.of(), "10.0.0.1", List.of());
             client.addSasl("n".repeat(length));
             Ledger ledger = Ledger.created(1, false, Map.of(ZnodeAcl.ATTRIBUTE, client.attribute(writers(network))));
             assertFalse(
@@ -65,14 +61,5 @@ class AddressesTest {
                             .admits(ledger),
                     "a name of length " + length);
         }
-    }
-
-    @Test
-    void networksWaitForTheFinishOfTheUpgrade() {
-        Logins client = new Logins(Set.of(), "10.0.0.1", List.of(), () -> false);
-        assertEquals(
-                Reason.UPGRADE,
-                assertThrows(ErrorReply.class, () -> client.attribute(writers("10.0.0.0/8")))
-                        .reason());
     }
 }

@@ -60,8 +60,7 @@ public record CellResource(
         json.writeStringField("version", version);
         json.writeBooleanField("open", callers.areAnonymous());
         json.writeBooleanField("identities", callers.acceptsCredentials());
-        // A leader of an earlier version tells no level, and an upgrade is when operators need it.
-        Reply.CellLevel level = state.level() == null ? own.get().cell().level() : state.level();
+        Reply.CellLevel level = state.level();
         boolean strictAcls = level != null && level.closed();
         json.writeBooleanField("strictAcls", strictAcls);
         json.writeBooleanField("closed", strictAcls);

@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaView replica) {
+    private static final int MAX_FORCED_TOKENS = 100;
+
     /**
      * How long a reply waits for this replica to catch up with the leader. After that, holders and waiters whose sessions are unknown here
      * are shown without their origin (host and address).
@@ -140,14 +142,18 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
     public void release(Exchange exchange) {
         Query query = exchange.queryOfNode();
         boolean force = query.flag("force");
-        List<Long> tokens = query.numbers("token", ForcedRelease.MAX_TOKENS);
+        List<Long> tokens = query.numbers("token", MAX_FORCED_TOKENS);
         query.finish();
         Name name = exchange.name();
         if (force) {
             if (!hasTeamRights.getAsBoolean()) {
                 exchange.caller().requireOperatorForNow();
             }
-            new ForcedRelease(exchange, new Request.ForceRelease(name, tokens), replica::originOf).begin();
+            exchange.preconditions().refuse();
+            exchange.command(new Request.ForceRelease(name, tokens), answer -> {
+                List<Reply.Holder> released = ((Reply.ForceReleased) answer.reply()).holders();
+                exchange.sendJson(200, answer, json -> LockJson.holders(json, "released", released, replica::originOf));
+            });
             return;
         } else if (!tokens.isEmpty()) {
             throw Replies.badField("token", "token is for a forced release; add force=true, or leave it out");
