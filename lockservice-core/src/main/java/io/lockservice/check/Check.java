@@ -25,14 +25,6 @@ public final class Check {
         }
     }
 
-    /**
-     * The message for the end of a method that has a case for every type of a sealed interface. Java 17 cannot check this, so
-     * {@code DispatchTest} does it for every method that calls this one.
-     */
-    public static String noCaseFor(Object value) {
-        return "there is no case for " + value.getClass().getName();
-    }
-
     /** Returns {@code value}, or throws {@link InvariantViolation} if it is null. */
     public static <T> T present(@Nullable T value, String message) {
         if (value == null) {

@@ -165,20 +165,18 @@ final class ElapsedTimes implements Elapsed {
     }
 
     private Problem.Extras complete(Problem.Extras extras) {
-        if (extras instanceof Problem.InOperation in) {
-            return new Problem.InOperation(in.index(), complete(in.extras()));
-        }
-        if (extras instanceof Problem.Held held) {
-            return new Problem.Held(complete(held.holders()), held.waiters());
-        }
-        return extras instanceof Problem.Delayed delayed
-                ? new Problem.Delayed(
+        return switch (extras) {
+            case Problem.InOperation in -> new Problem.InOperation(in.index(), complete(in.extras()));
+            case Problem.Held held -> new Problem.Held(complete(held.holders()), held.waiters());
+            case Problem.Delayed delayed ->
+                new Problem.Delayed(
                         delayed.tokens(),
                         delayed.tokens().stream()
                                 .mapToLong(this::delayRemainingMs)
                                 .max()
-                                .orElse(0))
-                : extras;
+                                .orElse(0));
+            default -> extras;
+        };
     }
 
     private List<Reply.Holder> complete(List<Reply.Holder> holders) {

@@ -26,7 +26,7 @@ public final class Values {
 
     /**
      * A flag in the type byte of an event: the encoded event includes its time, principal and client, see
-     * {@link io.lockservice.wire.Feature#TIMES}.
+     * {@link io.lockservice.cell.command.Command.SetTime}.
      */
     private static final int EVENT_HAS_TIME = 0x20;
 

@@ -30,7 +30,6 @@ import io.lockservice.cell.table.Session;
 import io.lockservice.cell.table.SessionResources;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
-import io.lockservice.request.RequestKind;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -66,64 +65,29 @@ public final class Queries {
     /** The caller has checked the rights to the request's node. Trees and lists leave out what {@code principal} may not read. */
     public Reply answer(Request.Read request, String principal, Elapsed elapsed) {
         Predicate<Name> maySee = name -> rights.maySee(name, principal);
-        return switch (RequestKind.of(request)) {
-            case READ_FILE -> readFile(((Request.ReadFile) request).name());
-            case GET_STAT -> stat(state, (Request.GetStat) request);
-            case EXPECT -> expect(state, (Request.Expect) request);
-            case LIST_CHILDREN -> children((Request.ListChildren) request);
-            case LIST_DESCENDANTS ->
-                new Descendants(state.namespace(), (Request.ListDescendants) request, maySee).page();
-            case GET_LOCK, GET_PART_OF_LOCK -> lock((Request.GetLock) request, elapsed);
-            case LIST_LOCKS, LIST_PARTS_OF_LOCKS -> locks((Request.ListLocks) request, maySee, elapsed);
-            case CHECK_SEQUENCER -> check(((Request.CheckSequencer) request).sequencer());
-            case GET_SESSION, GET_PART_OF_SESSION -> session((Request.GetSession) request, maySee, elapsed);
-            case LIST_SESSIONS, LIST_SESSIONS_OF_ONE -> sessions((Request.ListSessions) request, principal, elapsed);
-            case READ_EVENTS -> events((Request.ReadEvents) request, principal);
-            case LIST_HISTORY_RULES -> new HistoryReads(state, rights, principal).rules();
-            case LIST_VERSIONS -> new HistoryReads(state, rights, principal).list((Request.ListVersions) request);
-            case READ_VERSION ->
-                new HistoryReads(state, rights, principal).read((Request.ReadVersion) request, elapsed.wallMs());
-            case PLAN_ROLLBACK ->
-                new RollbackPlanner(state, rights, (Request.PlanRollback) request, principal).plan(elapsed.wallMs());
-            case GET_ACL -> acl(((Request.GetAcl) request).name());
-            case TEST_ACL -> rights.answer((Request.TestAcl) request, principal);
-            case CHECK_ACLS -> aclPages.answer((Request.CheckAcls) request);
-            // The replica and the leader answer the first three.
-            case GET_USAGE,
-                    GET_CELL,
-                    CACHED,
-                    KEEP_ALIVE,
-                    OPEN_SESSION,
-                    CLOSE_SESSION,
-                    ACQUIRE,
-                    RELEASE,
-                    FORCE_RELEASE,
-                    FORCE_RELEASE_OF_TOKENS,
-                    RAISE_REVISION,
-                    SET_HISTORY_RULE,
-                    REMOVE_HISTORY_RULE,
-                    ERASE_HISTORY,
-                    WRITE_FILE,
-                    CREATE_FILE,
-                    UPDATE_FILE,
-                    RAISE_COUNTS,
-                    REGISTER,
-                    MAKE_DIRECTORY,
-                    DELETE_NODE,
-                    SET_ACL,
-                    SET_ACL_OF_TREE,
-                    SET_ACL_RULE,
-                    REMOVE_ACL_RULE,
-                    MAKE_ACLS_STRICT,
-                    OPEN_HANDLE,
-                    CLOSE_HANDLE,
-                    TRANSACTION,
-                    ADD_REPLICA,
-                    ADD_OBSERVER,
-                    SET_VOTE,
-                    REMOVE_REPLICA,
-                    MOVE_LEADER,
-                    FINISH_UPGRADE -> throw new InvariantViolation("the replicated state cannot answer " + request);
+        return switch (request) {
+            case Request.ReadFile read -> readFile(read.name());
+            case Request.GetStat get -> stat(state, get);
+            case Request.Expect expect -> expect(state, expect);
+            case Request.ListChildren list -> children(list);
+            case Request.ListDescendants list -> new Descendants(state.namespace(), list, maySee).page();
+            case Request.GetLock get -> lock(get, elapsed);
+            case Request.ListLocks list -> locks(list, maySee, elapsed);
+            case Request.CheckSequencer check -> check(check.sequencer());
+            case Request.GetSession get -> session(get, maySee, elapsed);
+            case Request.ListSessions list -> sessions(list, principal, elapsed);
+            case Request.ReadEvents read -> events(read, principal);
+            case Request.ListHistoryRules _ -> new HistoryReads(state, rights, principal).rules();
+            case Request.ListVersions list -> new HistoryReads(state, rights, principal).list(list);
+            case Request.ReadVersion read -> new HistoryReads(state, rights, principal).read(read, elapsed.wallMs());
+            case Request.PlanRollback plan ->
+                new RollbackPlanner(state, rights, plan, principal).plan(elapsed.wallMs());
+            case Request.GetAcl get -> acl(get.name());
+            case Request.TestAcl test -> rights.answer(test, principal);
+            case Request.CheckAcls check -> aclPages.answer(check);
+            // The replica and the leader answer these.
+            case Request.GetUsage _, Request.GetCell _, Request.Cached _ ->
+                throw new InvariantViolation("the replicated state cannot answer " + request);
         };
     }
 

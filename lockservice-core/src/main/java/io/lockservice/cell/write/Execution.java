@@ -24,7 +24,6 @@ import io.lockservice.check.InvariantViolation;
 import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
 import io.lockservice.request.Operation;
-import io.lockservice.request.RequestKind;
 import io.lockservice.wire.Feature;
 import org.jspecify.annotations.Nullable;
 
@@ -70,70 +69,62 @@ public final class Execution {
     /** Executes {@code command}. See {@code Applied.reply} for the result. */
     @Nullable
     public Reply execute(Command command, Change change) {
-        if (command instanceof Command.Client client) {
-            state.noteRules(client.rules());
-            return client.epoch() == state.epoch() ? onceForRequestId(client, change) : null;
-        } else if (command instanceof Command.StartEpoch) {
-            state.startEpoch(change);
-        } else if (command instanceof Command.AnnounceEpoch announce) {
-            if (announce.epoch() == state.epoch()) {
-                state.announceEpoch(announce.after(), change);
+        switch (command) {
+            case Command.Client client -> {
+                state.noteRules(client.rules());
+                return client.epoch() == state.epoch() ? onceForRequestId(client, change) : null;
             }
-        } else if (command instanceof Command.ExpireSessions expire) {
-            state.noteRules(expire.rules());
-            if (expire.epoch() == state.epoch()) {
-                change.applyBy(expire.rules());
-                sessions.expire(expire.sessions(), change);
-                acls.endRevokedWaits(change);
+            case Command.SetTime time -> state.advanceTime(time.ms());
+            case Command.StartEpoch _ -> state.startEpoch(change);
+            case Command.AnnounceEpoch announce ->
+                inEpoch(announce.epoch(), () -> state.announceEpoch(announce.after(), change));
+            case Command.ExpireSessions expire -> {
+                state.noteRules(expire.rules());
+                inEpoch(expire.epoch(), () -> {
+                    change.applyBy(expire.rules());
+                    sessions.expire(expire.sessions(), change);
+                    acls.endRevokedWaits(change);
+                });
             }
-        } else if (command instanceof Command.NoteTimeLeft notes) {
-            if (notes.epoch() == state.epoch()) {
-                sessions.note(notes);
+            case Command.NoteTimeLeft notes -> inEpoch(notes.epoch(), () -> sessions.note(notes));
+            case Command.Withdraw withdraw -> locks.withdraw(withdraw, change);
+            case Command.EndLockDelay end -> locks.endDelay(end, change);
+            case Command.RemoveEmptied remove -> edits.removeEmptied(remove, change);
+            case Command.RetireKeys retire ->
+                inEpoch(retire.epoch(), () -> dedup.retireKeys(retire.throughRevision(), change));
+            case Command.StretchLeases stretch ->
+                inEpoch(stretch.epoch(), () -> state.stretchLeases(stretch.stretched()));
+            case Command.RaiseLevel raise -> {
+                state.raise(raise.level());
+                if (state.epoch() == 0 && raise.level().has(Feature.CLOSING)) {
+                    // No program has used this cell yet, so strict ACLs lock nobody out.
+                    state.rules().makeStrict();
+                }
             }
-        } else if (command instanceof Command.Withdraw withdraw) {
-            locks.withdraw(withdraw, change);
-        } else if (command instanceof Command.EndLockDelay end) {
-            locks.endDelay(end, change);
-        } else if (command instanceof Command.RemoveEmptied remove) {
-            edits.removeEmptied(remove, change);
-        } else if (command instanceof Command.RetireKeys retire) {
-            if (retire.epoch() == state.epoch()) {
-                dedup.retireKeys(retire.throughRevision(), change);
+            case Command.LimitHeap limit -> state.heapLimit().set(limit.bytes());
+            case Command.Continue next -> applyNextChunk(next, change);
+            case Command.ForgetVersions forget -> forget.positions().forEach(state.history()::forget);
+            case Command.ForgetKey forget -> dedup.keys().forget(forget.scope(), forget.key());
+            case Command.AcknowledgeEvents acknowledge -> acknowledge.seqs().forEach(inboxes::acknowledge);
+            case Command.Invalidate invalidate -> {
+                for (Command.Invalidate.Entries copies : invalidate.entries()) {
+                    SessionEvent.Notice notice =
+                            new SessionEvent.Invalidate(copies.name().path());
+                    copies.sessions().forEach(session -> change.tell(session, notice));
+                }
             }
-        } else if (command instanceof Command.StretchLeases stretch) {
-            if (stretch.epoch() == state.epoch()) {
-                state.stretchLeases(stretch.stretched());
-            }
-        } else if (command instanceof Command.RaiseLevel raise) {
-            state.raise(raise.level());
-            if (state.epoch() == 0 && raise.level().has(Feature.CLOSING)) {
-                // No program has used this cell yet, so strict ACLs lock nobody out. Earlier versions stop at such a
-                // level.
-                state.rules().makeStrict();
-            }
-        } else if (command instanceof Command.SetTime time) {
-            state.advanceTime(time.ms());
-        } else if (command instanceof Command.LimitHeap limit) {
-            state.heapLimit().set(limit.bytes());
-        } else if (command instanceof Command.Continue next) {
-            applyNextChunk(next, change);
-        } else if (command instanceof Command.ForgetVersions forget) {
-            forget.positions().forEach(state.history()::forget);
-        } else if (command instanceof Command.ForgetKey forget) {
-            dedup.keys().forget(forget.scope(), forget.key());
-        } else if (command instanceof Command.AcknowledgeEvents acknowledge) {
-            acknowledge.seqs().forEach(inboxes::acknowledge);
-        } else if (command instanceof Command.Invalidate invalidate) {
-            for (Command.Invalidate.Entries copies : invalidate.entries()) {
-                SessionEvent.Notice notice =
-                        new SessionEvent.Invalidate(copies.name().path());
-                copies.sessions().forEach(session -> change.tell(session, notice));
-            }
-        } else if (!(command instanceof Command.CompareDigest)) {
-            throw new InvariantViolation(Check.noCaseFor(command));
+            // The replica around the state machine compares the digests.
+            case Command.CompareDigest _ -> {}
         }
         settle(change);
         return null;
+    }
+
+    /** A decision of a leader has no effect once another leader has started its epoch. */
+    private void inEpoch(long epoch, Runnable effect) {
+        if (epoch == state.epoch()) {
+            effect.run();
+        }
     }
 
     private void settle(Change change) {
@@ -307,67 +298,41 @@ public final class Execution {
     }
 
     private Reply perform(Request request, ClientCall call, Change change) {
-        return switch (RequestKind.of(request)) {
-            case OPEN_SESSION -> sessions.open((Request.OpenSession) request, change);
-            case CLOSE_SESSION -> sessions.close((Request.CloseSession) request, change);
-            case ACQUIRE ->
-                locks.acquire(
-                        handles.completed((Request.Acquire) request, call), sessionOf(call), call.actor(), change);
-            case RELEASE -> locks.release(((Request.Release) request).name(), sessionOf(call), change);
-            case FORCE_RELEASE -> locks.forceRelease(((Request.ForceRelease) request).name(), change);
-            case FORCE_RELEASE_OF_TOKENS -> locks.forceReleaseOfTokens((Request.ForceRelease) request, change);
-            case WRITE_FILE -> writeFile((Request.WriteFile) request, call, change);
-            case CREATE_FILE, UPDATE_FILE, RAISE_COUNTS -> edits.edit((Request.Edit) request, call.session(), change);
-            case REGISTER -> nodes.register((Request.Register) request, sessionOf(call), change);
-            case MAKE_DIRECTORY -> nodes.makeDirectory((Request.MakeDirectory) request, call.session(), change);
-            case DELETE_NODE ->
-                nodes.delete((Request.DeleteNode) request, state.filesView().keepsLocks(call), change);
-            case SET_ACL, SET_ACL_OF_TREE -> acls.set((Request.SetAcl) request, change);
-            case SET_ACL_RULE -> acls.setRule(((Request.SetAclRule) request).rule(), change);
-            case REMOVE_ACL_RULE -> acls.removeRule(((Request.RemoveAclRule) request).name(), change);
-            case MAKE_ACLS_STRICT -> acls.makeStrict(change);
-            case SET_HISTORY_RULE -> history.setRule(((Request.SetHistoryRule) request).rule(), change);
-            case REMOVE_HISTORY_RULE -> history.removeRule(((Request.RemoveHistoryRule) request).name(), change);
-            case ERASE_HISTORY -> history.erase(((Request.EraseHistory) request).name(), change);
-            case OPEN_HANDLE -> handles.open((Request.OpenHandle) request, call, change);
-            case CLOSE_HANDLE -> handles.close((Request.CloseHandle) request, change);
-            case RAISE_REVISION -> {
-                change.reach(((Request.RaiseRevision) request).revision());
+        return switch (request) {
+            case Request.WriteFile write -> writeFile(write, call, change);
+            case Request.Acquire acquire ->
+                locks.acquire(handles.completed(acquire, call), sessionOf(call), call.actor(), change);
+            case Request.Release release -> locks.release(release.name(), sessionOf(call), change);
+            case Request.Transaction all -> transactions.transact(all, call, change);
+            case Request.OpenSession open -> sessions.open(open, change);
+            case Request.CloseSession close -> sessions.close(close, change);
+            case Request.ForceRelease force ->
+                force.tokens().isEmpty()
+                        ? locks.forceRelease(force.name(), change)
+                        : locks.forceReleaseOfTokens(force, change);
+            case Request.Edit edit -> edits.edit(edit, call.session(), change);
+            case Request.Register register -> nodes.register(register, sessionOf(call), change);
+            case Request.MakeDirectory make -> nodes.makeDirectory(make, call.session(), change);
+            case Request.DeleteNode delete ->
+                nodes.delete(delete, state.filesView().keepsLocks(call), change);
+            case Request.SetAcl set -> acls.set(set, change);
+            case Request.SetAclRule set -> acls.setRule(set.rule(), change);
+            case Request.RemoveAclRule remove -> acls.removeRule(remove.name(), change);
+            case Request.CloseCell _ -> acls.makeStrict(change);
+            case Request.SetHistoryRule set -> history.setRule(set.rule(), change);
+            case Request.RemoveHistoryRule remove -> history.removeRule(remove.name(), change);
+            case Request.EraseHistory erase -> history.erase(erase.name(), change);
+            case Request.OpenHandle open -> handles.open(open, call, change);
+            case Request.CloseHandle close -> handles.close(close, change);
+            case Request.RaiseRevision raise -> {
+                change.reach(raise.revision());
                 yield new Reply.Done();
             }
-            case TRANSACTION -> transactions.transact((Request.Transaction) request, call, change);
-            case GET_STAT -> Queries.stat(state, (Request.GetStat) request);
-            case EXPECT -> Queries.expect(state, (Request.Expect) request);
-            case KEEP_ALIVE,
-                    GET_SESSION,
-                    GET_PART_OF_SESSION,
-                    GET_PART_OF_LOCK,
-                    LIST_PARTS_OF_LOCKS,
-                    LIST_SESSIONS,
-                    LIST_SESSIONS_OF_ONE,
-                    GET_LOCK,
-                    LIST_LOCKS,
-                    CHECK_SEQUENCER,
-                    READ_FILE,
-                    LIST_CHILDREN,
-                    LIST_DESCENDANTS,
-                    READ_EVENTS,
-                    LIST_HISTORY_RULES,
-                    LIST_VERSIONS,
-                    READ_VERSION,
-                    PLAN_ROLLBACK,
-                    CACHED,
-                    GET_ACL,
-                    TEST_ACL,
-                    CHECK_ACLS,
-                    GET_USAGE,
-                    GET_CELL,
-                    ADD_REPLICA,
-                    ADD_OBSERVER,
-                    SET_VOTE,
-                    REMOVE_REPLICA,
-                    MOVE_LEADER,
-                    FINISH_UPGRADE -> throw new InvariantViolation("only writes are commands, not " + request);
+            // A transaction can contain these two reads.
+            case Request.GetStat get -> Queries.stat(state, get);
+            case Request.Expect expect -> Queries.expect(state, expect);
+            case Request.Read _, Request.KeepAlive _, Request.Administer _ ->
+                throw new InvariantViolation("only writes are commands, not " + request);
         };
     }
 

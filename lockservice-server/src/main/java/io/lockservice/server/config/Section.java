@@ -227,12 +227,11 @@ final class Section {
     }
 
     private static String shown(YamlNode node) {
-        if (node instanceof YamlNode.Text text) {
-            return ConfigException.quoted(text.text());
-        }
-        if (node instanceof YamlNode.Empty) {
-            return "nothing";
-        }
-        return node instanceof YamlNode.Mapping ? "a mapping" : "a list";
+        return switch (node) {
+            case YamlNode.Text text -> ConfigException.quoted(text.text());
+            case YamlNode.Empty _ -> "nothing";
+            case YamlNode.Mapping _ -> "a mapping";
+            case YamlNode.Sequence _ -> "a list";
+        };
     }
 }

@@ -146,27 +146,23 @@ record Answers(Zones zones, RandomGenerator random, LongSupplier serial, long tt
     }
 
     private Answer at(Zone zone, Zone.Place place, DnsQuestion question, QuerySource source) {
-        if (place instanceof Zone.Place.Nothing) {
-            return negative(DnsResponseCode.NXDOMAIN);
-        }
-        if (question.type().equals(DnsRecordType.ANY)) {
-            return positive(List.of(record(question, HINFO, Records.rfc8482())), List.of());
-        }
-        if (place instanceof Zone.Place.Named named) {
-            return named(question, named.offer(), source);
-        }
-        if (place instanceof Zone.Place.Located located) {
-            return located(question, located.offer(), source);
-        }
-        if (place instanceof Zone.Place.Server host) {
-            return positive(
-                    host.server()
-                            .records(question.name(), ttlSeconds)
-                            .filter(each -> each.type().equals(question.type()))
-                            .toList(),
-                    List.of());
-        }
-        return place instanceof Zone.Place.Apex ? apex(zone, question) : negative(DnsResponseCode.NOERROR);
+        return switch (place) {
+            case Zone.Place.Nothing _ -> negative(DnsResponseCode.NXDOMAIN);
+            case Zone.Place _
+            when question.type().equals(DnsRecordType.ANY) ->
+                positive(List.of(record(question, HINFO, Records.rfc8482())), List.of());
+            case Zone.Place.Named named -> named(question, named.offer(), source);
+            case Zone.Place.Located located -> located(question, located.offer(), source);
+            case Zone.Place.Server host ->
+                positive(
+                        host.server()
+                                .records(question.name(), ttlSeconds)
+                                .filter(each -> each.type().equals(question.type()))
+                                .toList(),
+                        List.of());
+            case Zone.Place.Apex _ -> apex(zone, question);
+            case Zone.Place.Empty _ -> negative(DnsResponseCode.NOERROR);
+        };
     }
 
     private Answer apex(Zone zone, DnsQuestion question) {

@@ -3,8 +3,6 @@ package io.lockservice.server.http.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
-import io.lockservice.check.Check;
-import io.lockservice.check.InvariantViolation;
 import java.io.IOException;
 
 /** Writes problem details (RFC 9457) as JSON. */
@@ -34,36 +32,32 @@ public final class ProblemJson {
     }
 
     private static void extras(JsonGenerator json, Problem.Extras extras, LockJson.Origins origins) throws IOException {
-        if (extras instanceof Problem.InOperation in) {
-            json.writeNumberField("index", in.index());
-            extras(json, in.extras(), origins);
-        } else if (extras instanceof Problem.Field field) {
-            json.writeStringField("field", field.field());
-        } else if (extras instanceof Problem.Held held) {
-            LockJson.holders(json, "holders", held.holders(), origins);
-            json.writeNumberField("waiters", held.waiters());
-        } else if (extras instanceof Problem.Delayed delayed) {
-            JsonText.known(json, "remainingMs", delayed.remainingMs());
-        } else if (extras instanceof Problem.Compacted compacted) {
-            json.writeNumberField("oldestRevision", compacted.oldestRevision());
-        } else if (extras instanceof Problem.Cycle cycle) {
-            JsonText.objects(json, "cycle", cycle.cycle(), ProblemJson::waiting);
-        } else if (extras instanceof Problem.Current current) {
-            if (current.stat() == null) {
-                json.writeNullField("stat");
-            } else {
-                NodeJson.statField(json, current.stat());
+        switch (extras) {
+            case Problem.None _ -> {}
+            case Problem.InOperation in -> {
+                json.writeNumberField("index", in.index());
+                extras(json, in.extras(), origins);
             }
-        } else if (extras instanceof Problem.Invalid invalid) {
-            json.writeStringField("reason", invalid.reason().label());
-        } else if (extras instanceof Problem.Owned owned) {
-            json.writeStringField("owner", owned.owner());
-        } else if (extras instanceof Problem.Limit limit) {
-            json.writeNumberField("limit", limit.limitBytes());
-        } else if (extras instanceof Problem.Quota quota) {
-            json.writeStringField("quota", quota.quota());
-        } else if (!(extras instanceof Problem.None)) {
-            throw new InvariantViolation(Check.noCaseFor(extras));
+            case Problem.Field field -> json.writeStringField("field", field.field());
+            case Problem.Held held -> {
+                LockJson.holders(json, "holders", held.holders(), origins);
+                json.writeNumberField("waiters", held.waiters());
+            }
+            case Problem.Delayed delayed -> JsonText.known(json, "remainingMs", delayed.remainingMs());
+            case Problem.Compacted compacted -> json.writeNumberField("oldestRevision", compacted.oldestRevision());
+            case Problem.Cycle cycle -> JsonText.objects(json, "cycle", cycle.cycle(), ProblemJson::waiting);
+            case Problem.Current current -> {
+                if (current.stat() == null) {
+                    json.writeNullField("stat");
+                } else {
+                    NodeJson.statField(json, current.stat());
+                }
+            }
+            case Problem.Invalid invalid ->
+                json.writeStringField("reason", invalid.reason().label());
+            case Problem.Owned owned -> json.writeStringField("owner", owned.owner());
+            case Problem.Limit limit -> json.writeNumberField("limit", limit.limitBytes());
+            case Problem.Quota quota -> json.writeStringField("quota", quota.quota());
         }
     }
 }
