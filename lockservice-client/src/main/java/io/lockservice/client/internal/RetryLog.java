@@ -4,33 +4,20 @@ import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.OutcomeUnknownException;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import io.lockservice.text.LogThrottle;
 import org.jspecify.annotations.Nullable;
 
 /** Logs the failures that a client retries, without flooding the log during an outage. Confined to the loop. */
 public final class RetryLog {
-    /** A reason is logged again if the cell has not given it for this long. */
-    private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(2);
+    /** Each reason of the cell is a warning once in ten minutes. */
+    private final LogThrottle reasons;
 
-    private static final int MAX_REASONS = 100;
-
-    /** The maximum number of warnings in {@link #OUTAGE_NANOS}. Thousands of waits may meet the same outage. */
-    private static final int MAX_OUTAGE_WARNINGS = 10;
-
-    private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-    private final Loop loop;
-
-    /** When each reason was last given, the oldest first. */
-    private final Map<String, Long> reasons = new LinkedHashMap<>();
-
-    private int outageWarnings;
-    private long firstOutageWarningNanos;
+    /** Thousands of waits may meet the same outage. */
+    private final LogThrottle outages;
 
     RetryLog(Loop loop) {
-        this.loop = loop;
+        reasons = new LogThrottle(600_000, 100, 1, loop::nanoTime);
+        outages = new LogThrottle(10_000, 10, 10, loop::nanoTime);
     }
 
     /**
@@ -41,7 +28,7 @@ public final class RetryLog {
         LockServiceException refusal = refusalIn(failure);
         boolean warns = Finality.of(failure) != Finality.ENDED
                 && (refusal == null
-                        ? Backoff.logLevel(failures) == System.Logger.Level.WARNING && mayWarnOfOutage()
+                        ? Backoff.logLevel(failures) == System.Logger.Level.WARNING && outages.isDue("")
                         : isNew(refusal));
         // The exception advises a repeat with its key, which is not the reader's job.
         String reason = failure instanceof OutcomeUnknownException unknown
@@ -56,24 +43,9 @@ public final class RetryLog {
         return "the last attempt: " + (cause == null ? "no answer" : cause.getMessage());
     }
 
-    private boolean mayWarnOfOutage() {
-        if (outageWarnings == 0 || loop.nanoTime() - firstOutageWarningNanos > OUTAGE_NANOS) {
-            outageWarnings = 0;
-            firstOutageWarningNanos = loop.nanoTime();
-        }
-        return ++outageWarnings <= MAX_OUTAGE_WARNINGS;
-    }
-
     private boolean isNew(LockServiceException refusal) {
-        // Times and counts change from one answer to the next.
-        String reason = refusal.code() + refusal.detail().replaceAll("[0-9]", "");
-        long nowNanos = loop.nanoTime();
-        Long lastNanos = reasons.remove(reason);
-        reasons.put(reason, nowNanos);
-        if (reasons.size() > MAX_REASONS) {
-            reasons.remove(reasons.keySet().iterator().next());
-        }
-        return lastNanos == null || nowNanos - lastNanos > FORGET_NANOS;
+        // Times and counts change from one response to the next.
+        return reasons.isDue(refusal.code() + refusal.detail().replaceAll("[0-9]", ""));
     }
 
     /** The cell's refusal, also if it is only the last that happened to a write with an unknown outcome. */

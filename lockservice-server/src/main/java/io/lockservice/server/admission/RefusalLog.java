@@ -3,10 +3,10 @@ package io.lockservice.server.admission;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.share.Tenant;
+import io.lockservice.text.LogThrottle;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -15,8 +15,6 @@ import java.util.stream.Stream;
 /** Tells the operator who reaches a limit. A client that tries again and again must not fill the log, or hide another one. */
 final class RefusalLog {
     private static final Logger LOG = System.getLogger(Admission.class.getName());
-    private static final long PERIOD_NANOS = 10_000_000_000L;
-    private static final int LINES_PER_PERIOD = 100;
     private static final Set<ProblemCode> OF_LIMITS = EnumSet.of(
             ProblemCode.OVERLOADED,
             ProblemCode.RATE_LIMITED,
@@ -26,16 +24,13 @@ final class RefusalLog {
             ProblemCode.REPLICA_TOO_OLD);
 
     private final Consumer<String> quotaExceeded;
-    private final LongSupplier nanoClock;
 
-    /** The limits and principals that have had a line in this period. All connections without credentials count as one. */
-    private final Set<String> logged = new HashSet<>();
-
-    private long periodNanos;
+    /** Its subjects are the pairs of a limit and a principal. All connections without credentials count as one principal. */
+    private final LogThrottle throttle;
 
     RefusalLog(Consumer<String> quotaExceeded, LongSupplier nanoClock) {
         this.quotaExceeded = quotaExceeded;
-        this.nanoClock = nanoClock;
+        this.throttle = new LogThrottle(10_000, 100, 1, nanoClock);
     }
 
     /** The tenant has had its share. Its port may refuse a request, let it wait, or end a connection. */
@@ -58,14 +53,8 @@ final class RefusalLog {
         }
     }
 
-    /** The thread of the health checks calls this too. */
-    private synchronized void log(String key, Tenant tenant, String from, Problem problem) {
-        long now = nanoClock.getAsLong();
-        if (logged.isEmpty() || now - periodNanos >= PERIOD_NANOS) {
-            logged.clear();
-            periodNanos = now;
-        }
-        if (logged.size() < LINES_PER_PERIOD && logged.add(tenant.isPrincipal() ? key + " " + tenant.name() : key)) {
+    private void log(String key, Tenant tenant, String from, Problem problem) {
+        if (throttle.isDue(tenant.isPrincipal() ? key + " " + tenant.name() : key)) {
             LOG.log(
                     Level.WARNING,
                     "{0}: rejected or delayed {1} {2}: {3}",

@@ -1,11 +1,11 @@
 package io.lockservice.server.bus;
 
 import io.lockservice.replica.line.SendQueue;
-import io.lockservice.server.logging.ThrottledLog;
 import io.lockservice.server.sockets.AcceptedSockets;
 import io.lockservice.server.sockets.ClientSockets;
 import io.lockservice.server.sockets.SocketTransport;
 import io.lockservice.server.tls.ReplicaTls;
+import io.lockservice.text.LogThrottle;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -39,7 +39,7 @@ final class BusTransport extends SocketTransport {
     private static final ChannelOption<Long> UNSENT_LIMIT =
             ChannelOption.valueOf("io.netty.channel.epoll.EpollChannelOption#TCP_NOTSENT_LOWAT");
 
-    private final ThrottledLog lines = new ThrottledLog();
+    private final LogThrottle lines = LogThrottle.forFailures(System::nanoTime);
     private final TlsFailures failures = new TlsFailures(lines);
     private final Accepted accepted;
     private final @Nullable ReplicaTls tls;
@@ -138,7 +138,7 @@ final class BusTransport extends SocketTransport {
         private final int busPort;
         private final @Nullable ReplicaTls tls;
         private final TlsFailures failures;
-        private final ThrottledLog lines;
+        private final LogThrottle lines;
         private final AcceptedSockets clients;
         private final Set<Channel> listeners = ConcurrentHashMap.newKeySet();
 
@@ -146,7 +146,7 @@ final class BusTransport extends SocketTransport {
                 int busPort,
                 @Nullable ReplicaTls tls,
                 TlsFailures failures,
-                ThrottledLog lines,
+                LogThrottle lines,
                 AcceptedSockets clients) {
             this.busPort = busPort;
             this.tls = tls;

@@ -1,7 +1,7 @@
 package io.lockservice.server.bus;
 
 import io.lockservice.server.config.CellConfig.Member;
-import io.lockservice.server.logging.ThrottledLog;
+import io.lockservice.text.LogThrottle;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -63,7 +63,7 @@ final class BusVertx {
     /** Fails with a {@link BusException} if the port cannot be used, or if {@code transport} does not guard it. */
     static Future<Vertx> open(Member self, StaticClusterManager nodes, BusTransport transport) {
         QUIET.forEach(logger -> logger.setLevel(Level.OFF));
-        ThrottledLog lines = new ThrottledLog();
+        LogThrottle lines = LogThrottle.forFailures(System::nanoTime);
         return Vertx.builder()
                 .withTransport(transport)
                 .with(options(self))
@@ -86,10 +86,10 @@ final class BusVertx {
     /**
      * Logs an exception that nothing caught on an event loop. Errors in our own code are logged with a stack trace.
      * Exceptions of the event bus come from invalid frames, which anything that can reach the port may send, so they
-     * get one line each, as {@link ThrottledLog} allows. When a connection breaks, the bus fails some writes twice, which is not
+     * get one line each, as {@link LogThrottle} allows. When a connection breaks, the bus fails some writes twice, which is not
      * logged.
      */
-    private static void uncaught(Throwable thrown, ThrottledLog lines) {
+    private static void uncaught(Throwable thrown, LogThrottle lines) {
         StackTraceElement[] frames = thrown.getStackTrace();
         if (FAILED_TWICE.equals(thrown.getMessage()) && anyIn(frames, BUS_CONNECTION)) {
             // This can also happen during a call from our own code, which then continues:

@@ -1,6 +1,6 @@
 package io.lockservice.server.bus;
 
-import io.lockservice.server.logging.ThrottledLog;
+import io.lockservice.text.LogThrottle;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,12 +20,12 @@ final class FrameLimit extends ChannelInboundHandlerAdapter {
     private static final int LENGTH_BYTES = 4;
     private static final Logger LOG = System.getLogger(FrameLimit.class.getName());
 
-    private final ThrottledLog lines;
+    private final LogThrottle lines;
     private int lengthRead;
     private int lengthBytes;
     private int leftBytes;
 
-    FrameLimit(ThrottledLog lines) {
+    FrameLimit(LogThrottle lines) {
         this.lines = lines;
     }
 

@@ -1,8 +1,11 @@
 package io.lockservice.server.bus;
 
+import io.lockservice.text.LogThrottle;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Logs that a peer is unreachable: once, then every ten minutes, and then that it is back. While the replicas of a cell
@@ -19,15 +22,18 @@ final class PeerLog {
 
     private final int self;
     private final int peer;
+    private final LongSupplier clockMs;
     private boolean hasBeenReached;
-    private boolean isAway;
     private long awaySinceMs;
-    private long nextLineMs;
     private boolean isLogged;
 
-    PeerLog(int self, int peer) {
+    /** Exists while the peer is unreachable. */
+    private @Nullable LogThrottle throttle;
+
+    PeerLog(int self, int peer, LongSupplier clockMs) {
         this.self = self;
         this.peer = peer;
+        this.clockMs = clockMs;
     }
 
     /** Registers that the peer accepted or sent something. */
@@ -36,16 +42,16 @@ final class PeerLog {
     }
 
     /** Registers a failed write. {@code reason} is only called if a line is due. */
-    void failed(long nowMs, Supplier<String> reason) {
-        if (!isAway) {
-            isAway = true;
+    void failed(Supplier<String> reason) {
+        long nowMs = clockMs.getAsLong();
+        if (throttle == null) {
             awaySinceMs = nowMs;
-            nextLineMs = hasBeenReached ? nowMs : nowMs + START_MS;
+            throttle = new LogThrottle(REPEAT_MS, 1, 1, () -> clockMs.getAsLong() * 1_000_000);
         }
-        if (nowMs < nextLineMs) {
+        boolean mayBeStarting = !hasBeenReached && nowMs - awaySinceMs < START_MS;
+        if (mayBeStarting || !throttle.isDue("")) {
             return;
         }
-        nextLineMs = nowMs + REPEAT_MS;
         if (isLogged) {
             long minutes = (nowMs - awaySinceMs) / MS_PER_MINUTE;
             LOG.log(Level.WARNING, "replica {0}: peer {1} unreachable for {2} minutes", self, peer, minutes);
@@ -57,7 +63,7 @@ final class PeerLog {
 
     /** Registers that the peer is reachable again. */
     void back() {
-        isAway = false;
+        throttle = null;
         if (isLogged) {
             isLogged = false;
             LOG.log(Level.INFO, "replica {0}: peer {1} reachable again", self, peer);

@@ -4,9 +4,9 @@ import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.replica.CellId;
 import io.lockservice.replica.CellIdentity;
 import io.lockservice.replica.CellIdentity.Sender;
-import io.lockservice.server.logging.ThrottledLog;
 import io.lockservice.text.ControlCharacters;
 import io.lockservice.text.HostPort;
+import io.lockservice.text.LogThrottle;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
@@ -29,7 +29,7 @@ final class Strangers {
 
     private final int self;
     private final Map<Sender, Seen> seen = new LinkedHashMap<>();
-    private final ThrottledLog throttle = new ThrottledLog();
+    private final LogThrottle throttle = LogThrottle.forFailures(System::nanoTime);
 
     private record Seen(Stranger stranger, long firstMs, long lastMs, boolean isNamed) {}
 

@@ -1,6 +1,6 @@
 package io.lockservice.server.bus;
 
-import io.lockservice.server.logging.ThrottledLog;
+import io.lockservice.text.LogThrottle;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -18,9 +18,9 @@ import javax.net.ssl.SSLException;
 final class TlsFailures extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = System.getLogger(TlsFailures.class.getName());
 
-    private final ThrottledLog lines;
+    private final LogThrottle lines;
 
-    TlsFailures(ThrottledLog lines) {
+    TlsFailures(LogThrottle lines) {
         this.lines = lines;
     }
 

@@ -7,11 +7,9 @@ import io.lockservice.server.zookeeper.wire.Disconnect;
 import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.Reason;
 import io.lockservice.text.ControlCharacters;
+import io.lockservice.text.LogThrottle;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -26,7 +24,7 @@ final class PortLog {
     static final int LINES = 10;
 
     static final int LINES_OF_ONE = 3;
-    static final long PERIOD_NANOS = 60_000_000_000L;
+    static final long PERIOD_MS = 60_000;
 
     /** A longer explanation quotes a long text of the client. It loses its middle, because the remedy is at its end. */
     private static final int MAX_CHARACTERS = 600;
@@ -34,13 +32,7 @@ final class PortLog {
     private final ServerStats stats;
     private final LongSupplier clock;
     private final BiConsumer<Level, String> out;
-    private final Map<Reason, Period> periods = new EnumMap<>(Reason.class);
-
-    private final class Period {
-        private final long startNanos = clock.getAsLong();
-        private final List<String> named = new ArrayList<>();
-        private long leftOut;
-    }
+    private final Map<Reason, LogThrottle> throttles = new EnumMap<>(Reason.class);
 
     PortLog(ServerStats stats, LongSupplier clock, BiConsumer<Level, String> out) {
         this.stats = stats;
@@ -88,13 +80,11 @@ final class PortLog {
                 return;
             }
             String principal = caller.identity().principal();
-            Period period = periods.computeIfAbsent(reason, first -> new Period());
-            String who = principal + " " + Handshake.hostOf(caller);
-            if (period.named.size() == LINES || Collections.frequency(period.named, who) == LINES_OF_ONE) {
-                period.leftOut++;
+            LogThrottle throttle =
+                    throttles.computeIfAbsent(reason, _ -> new LogThrottle(PERIOD_MS, LINES, LINES_OF_ONE, clock));
+            if (!throttle.isDue(principal + " " + Handshake.hostOf(caller))) {
                 return;
             }
-            period.named.add(who);
             write(
                     reason,
                     action + " of the ZooKeeper client " + caller.address() + " (principal " + principal + ", "
@@ -109,19 +99,14 @@ final class PortLog {
                 : text.substring(0, MAX_CHARACTERS / 2) + "..." + text.substring(text.length() - MAX_CHARACTERS / 2);
     }
 
-    /** Ends the periods that are over, or {@code all}, and says how many lines they have left out. */
+    /** Says how many lines were left out in the periods that are over, or in {@code all} periods. */
     void endPeriods(boolean all) {
-        for (Reason reason : Reason.values()) {
-            Period period = periods.get(reason);
-            if (period != null && (all || clock.getAsLong() - period.startNanos >= PERIOD_NANOS)) {
-                periods.remove(reason);
-                if (period.leftOut > 0) {
-                    write(
-                            reason,
-                            "left out " + period.leftOut + " more lines about ZooKeeper clients: " + reason.label());
-                }
+        throttles.forEach((reason, throttle) -> {
+            long leftOut = all || throttle.isPeriodOver() ? throttle.takeLeftOut() : 0;
+            if (leftOut > 0) {
+                write(reason, "left out " + leftOut + " more lines about ZooKeeper clients: " + reason.label());
             }
-        }
+        });
     }
 
     private void write(Reason reason, String line) {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.replica.CellId;
 import io.lockservice.server.fuzz.Fuzz;
-import io.lockservice.server.logging.ThrottledLog;
+import io.lockservice.text.LogThrottle;
 import io.lockservice.wire.WireException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -59,7 +59,7 @@ class FramesFuzzTest {
         log.setLevel(Level.OFF);
         List<byte[]> examples = List.of(frames(1, 2, 3), frames(300), frames(5, 70, 1, 1));
         Fuzz.run(INPUTS, examples, WireException.class, input -> {
-            EmbeddedChannel connection = new EmbeddedChannel(new FrameLimit(new ThrottledLog()));
+            EmbeddedChannel connection = new EmbeddedChannel(new FrameLimit(LogThrottle.forFailures(System::nanoTime)));
             int cut = input.length / 3;
             connection.writeInbound(Unpooled.copiedBuffer(input, 0, cut));
             if (connection.isOpen()) {

@@ -65,7 +65,7 @@ final class PortLogTest {
         for (int host = 0; host < PortLog.LINES + 7; host++) {
             client("10.0.0." + host + ":1").ended(malformed);
         }
-        nanos = PortLog.PERIOD_NANOS - 1;
+        nanos = PortLog.PERIOD_MS * 1_000_000 - 1;
         log.endPeriods(false);
         assertEquals(PortLog.LINES, lines.size());
 

@@ -1,6 +1,6 @@
 package io.lockservice.server.http.exchange;
 
-import java.util.concurrent.TimeUnit;
+import io.lockservice.text.LogThrottle;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -13,14 +13,13 @@ public final class TraceLog {
 
     private final LongSupplier nanoClock;
     private final Consumer<String> log;
-    private long second;
-    private int lines;
-    private int leftOut;
+    private final LogThrottle throttle;
 
     /** {@code nanoClock} is a monotonic clock in nanoseconds, and {@code log} gets the lines. */
     public TraceLog(LongSupplier nanoClock, Consumer<String> log) {
         this.nanoClock = nanoClock;
         this.log = log;
+        this.throttle = new LogThrottle(1_000, LINES_PER_SECOND, LINES_PER_SECOND, nanoClock);
     }
 
     long nanoTime() {
@@ -28,17 +27,9 @@ public final class TraceLog {
     }
 
     void write(String line) {
-        long now = TimeUnit.NANOSECONDS.toSeconds(nanoTime());
-        if (now != second) {
-            second = now;
-            lines = 0;
+        if (throttle.isDue("")) {
+            long leftOut = throttle.takeLeftOut();
+            log.accept(leftOut == 0 ? line : line + "; " + leftOut + " lines like this were left out before it");
         }
-        if (lines == LINES_PER_SECOND) {
-            leftOut++;
-            return;
-        }
-        lines++;
-        log.accept(leftOut == 0 ? line : line + "; " + leftOut + " lines like this were left out before it");
-        leftOut = 0;
     }
 }

@@ -5,12 +5,12 @@ import io.lockservice.api.codec.ReplySize;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.request.Query;
-import io.lockservice.server.logging.ThrottledLog;
 import io.lockservice.server.registry.DnsLabel;
 import io.lockservice.server.registry.Listing;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.registry.Status;
+import io.lockservice.text.LogThrottle;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ public final class DiscoveryResource {
     private static final int OUTER_BYTES = 100;
 
     private final ServiceView view;
-    private final ThrottledLog warnings = new ThrottledLog();
+    private final LogThrottle warnings = LogThrottle.forFailures(System::nanoTime);
 
     public DiscoveryResource(ServiceView view) {
         this.view = view;
