@@ -38,6 +38,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
       <version>${zookeeper.version}</version>
@@ -120,6 +124,15 @@
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
           <finalName>lockservice-zookeeper-copy</finalName>
+          <filters combine.children="append">
+            <!-- The tool needs only the reader of text files. -->
+            <filter>
+              <artifact>io.lockservice:lockservice-core</artifact>
+              <includes>
+                <include>io/lockservice/text/SavedText.class</include>
+              </includes>
+            </filter>
+          </filters>
           <transformers combine.children="append">
             <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
               <resource>META-INF/NOTICE.txt</resource>

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A file with certificates or keys (RFC 7468), as tools and editors save it: with a byte-order mark, any line ends, and any text
- * between its blocks.
+ * A file with certificates or keys (RFC 7468), as tools and editors save it: with a byte order mark, any line ends, and any text
+ * between its blocks. The JDK parses the blocks, but its own reader for this format is still a preview.
  *
  * <p>The message of each {@link IllegalArgumentException} continues a sentence that begins with the name of the file.
  */
@@ -31,19 +31,12 @@ public final class Pem {
     private final byte[] bytes;
     private final String text;
 
-    /** Takes the content of a file. */
+    /** Takes the content of a file. Throws if it is UTF-16 or UTF-32 text. */
     public Pem(byte[] bytes) {
+        SavedText.refuseWideEncodings(bytes);
         this.bytes = bytes.clone();
-        this.text = decode(bytes);
-    }
-
-    /** Comments may be in any encoding. */
-    private static String decode(byte[] bytes) {
-        try {
-            return SavedText.decode(bytes);
-        } catch (IllegalArgumentException notUnicode) {
-            return new String(bytes, StandardCharsets.ISO_8859_1);
-        }
+        // The blocks are ASCII, so the encoding of the comments between them does not matter.
+        this.text = new String(bytes, StandardCharsets.UTF_8).replace("\ufeff", "");
     }
 
     /** What stands between a line {@code BEGIN} and its {@code END}. */
@@ -95,7 +88,7 @@ public final class Pem {
         }
     }
 
-    /** The whole file, without a byte-order mark. */
+    /** The whole file, without a byte order mark. */
     public String text() {
         return text;
     }

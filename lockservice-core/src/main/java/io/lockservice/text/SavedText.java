@@ -1,50 +1,56 @@
 package io.lockservice.text;
 
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.CoderResult;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.IntStream;
 
 /**
- * Decodes text files as editors save them: UTF-8, or UTF-16 as some Windows programs use it, with or without a
- * byte-order mark.
+ * Reads text that a person has saved. It must be UTF-8, and may begin with a byte order mark.
+ *
+ * <p>The message of each {@link IllegalArgumentException} continues a sentence that begins with the name of the file.
  */
 public final class SavedText {
-    private static final char BYTE_ORDER_MARK = '\ufeff';
+    private static final String BYTE_ORDER_MARK = "\ufeff";
 
     private SavedText() {}
 
     /**
-     * The text in {@code bytes}, without a byte-order mark.
+     * The text in {@code bytes}, without a byte order mark.
      *
-     * @throws IllegalArgumentException if the text is invalid. Its message continues a sentence that begins with the
-     *     name of the file, and gives the line
+     * @throws IllegalArgumentException if the bytes have another encoding
      */
     public static String decode(byte[] bytes) {
+        refuseWideEncodings(bytes);
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        // This is enough: one byte decodes to at most one character.
-        CharBuffer out = CharBuffer.allocate(bytes.length);
-        CoderResult result = encoding(bytes).newDecoder().decode(in, out, true);
-        out.flip();
-        if (result.isError()) {
-            long line = 1 + out.chars().filter(c -> c == '\n').count();
-            throw new IllegalArgumentException("is not UTF-8 text, see line " + line + "; save it as UTF-8");
+        try {
+            String text = StandardCharsets.UTF_8.newDecoder().decode(in).toString();
+            return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+        } catch (CharacterCodingException invalid) {
+            long line = 1
+                    + IntStream.range(0, in.position())
+                            .filter(i -> bytes[i] == '\n')
+                            .count();
+            throw new IllegalArgumentException(
+                    "is not UTF-8 text, see line " + line
+                            + "; if it is Latin-1 or Windows-1252 (ANSI), save it as UTF-8",
+                    invalid);
         }
-        return out.length() > 0 && out.charAt(0) == BYTE_ORDER_MARK
-                ? out.subSequence(1, out.length()).toString()
-                : out.toString();
     }
 
-    /** JSON and YAML begin with an ASCII character. In UTF-16 it has a zero byte next to it (YAML 1.2, section 5.2). */
-    private static Charset encoding(byte[] bytes) {
+    /**
+     * Throws if the bytes are UTF-16 or UTF-32, which Windows PowerShell writes by default. Without a byte order mark, such text can be
+     * valid UTF-8, but its first character has a zero byte.
+     */
+    public static void refuseWideEncodings(byte[] bytes) {
         if (bytes.length < 2) {
-            return StandardCharsets.UTF_8;
+            return;
         }
-        int first = (bytes[0] & 0xFF) << 8 | (bytes[1] & 0xFF);
-        if (first == 0xFFFE || (bytes[0] != 0 && bytes[1] == 0)) {
-            return StandardCharsets.UTF_16LE;
+        ByteBuffer start = ByteBuffer.wrap(bytes);
+        char first = start.getChar();
+        if (bytes[0] == 0 || bytes[1] == 0 || first == 0xFFFE || first == 0xFEFF) {
+            boolean isUtf32 = bytes.length >= 4 && (first == 0 || start.getChar() == 0);
+            throw new IllegalArgumentException("is " + (isUtf32 ? "UTF-32" : "UTF-16") + " text; save it as UTF-8");
         }
-        return first == 0xFEFF || (bytes[0] == 0 && bytes[1] != 0) ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
     }
 }

@@ -76,12 +76,22 @@ class WrittenTextTest {
         assertTrue(problem.startsWith("begins with 0"), problem);
     }
 
+    @Test
+    void textIsReadWithAndWithoutAByteOrderMark() {
+        assertEquals("a: Käse\r\n", SavedText.decode("a: Käse\r\n".getBytes(StandardCharsets.UTF_8)));
+        assertEquals("a: Käse\r\n", SavedText.decode("\ufeffa: Käse\r\n".getBytes(StandardCharsets.UTF_8)));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void textIsReadWithAndWithoutAByteOrderMark(String encoding) {
-        Charset charset = Charset.forName(encoding);
-        assertEquals("a: Käse\n", SavedText.decode("a: Käse\n".getBytes(charset)));
-        assertEquals("a: Käse\n", SavedText.decode("\ufeffa: Käse\n".getBytes(charset)));
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void theErrorNamesAWideEncoding(String encoding) {
+        for (String text : List.of("a: b\n", "\ufeffa: b\n")) {
+            byte[] bytes = text.getBytes(Charset.forName(encoding));
+            assertEquals(
+                    "is " + encoding.substring(0, 6) + " text; save it as UTF-8",
+                    assertThrows(IllegalArgumentException.class, () -> SavedText.decode(bytes))
+                            .getMessage());
+        }
     }
 
     @Test
@@ -95,7 +105,7 @@ class WrittenTextTest {
     void theErrorNamesTheLineThatIsNotUtf8() {
         byte[] bytes = "cell: x\n# Käse\n".getBytes(StandardCharsets.ISO_8859_1);
         assertEquals(
-                "is not UTF-8 text, see line 2; save it as UTF-8",
+                "is not UTF-8 text, see line 2; if it is Latin-1 or Windows-1252 (ANSI), save it as UTF-8",
                 assertThrows(IllegalArgumentException.class, () -> SavedText.decode(bytes))
                         .getMessage());
         byte[] half = {'a', 0, 'b'};

@@ -131,7 +131,7 @@ public record Tls(
     }
 
     private static KeyCertOptions certificate(Path file, byte[] certificate, Path keyFile, byte[] key) {
-        List<X509Certificate> chain = RenewedFiles.parse(file, new Pem(certificate)::certificates);
+        List<X509Certificate> chain = RenewedFiles.parse(file, () -> new Pem(certificate).certificates());
         PrivateKey secret = RenewedFiles.parse(keyFile, () -> new Pem(key).keyOf(chain.get(0), file.toString()));
         try {
             chain.get(0).checkValidity();

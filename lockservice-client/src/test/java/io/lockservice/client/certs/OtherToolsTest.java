@@ -15,7 +15,6 @@ import io.lockservice.server.tls.ReplicaTls;
 import io.vertx.core.Vertx;
 import java.io.StringWriter;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -178,6 +177,6 @@ class OtherToolsTest {
         try (PemWriter writer = new PemWriter(text)) {
             writer.writeObject(new PemObject(label, der));
         }
-        Files.writeString(file, "\ufeff" + text.toString().replace("\n", "\r\n"), StandardCharsets.UTF_16LE);
+        Files.writeString(file, "\ufeff" + text.toString().replace("\n", "\r\n"));
     }
 }

@@ -3,13 +3,10 @@ package io.lockservice.client.credentials;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class RenewedFilesTest {
     @TempDir
@@ -32,10 +29,9 @@ class RenewedFilesTest {
         assertEquals("Bearer two", token.next());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aTokenMayHaveAByteOrderMark(String encoding) throws IOException {
-        Path file = Files.writeString(directory.resolve("token"), "\ufeffone\r\n", Charset.forName(encoding));
+    @Test
+    void aTokenMayHaveAByteOrderMark() throws IOException {
+        Path file = Files.writeString(directory.resolve("token"), "\ufeffone\r\n");
         assertEquals("Bearer one", BearerToken.in(file).next());
     }
 }

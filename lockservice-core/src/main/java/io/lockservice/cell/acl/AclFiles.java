@@ -3,9 +3,10 @@ package io.lockservice.cell.acl;
 import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
+import io.lockservice.cell.compat.AclText;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Node;
-import io.lockservice.text.SavedText;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -99,12 +100,12 @@ public final class AclFiles {
         return known.principals();
     }
 
-    /** Until the ACLs are strict, a member may run a version that takes a byte-order mark for a part of the first name. */
+    /** Without strict ACLs, a byte order mark is a part of the first name, as it was when old logs were written. */
     private String text(Content content) {
         String plain = new String(content.bytes(), StandardCharsets.UTF_8);
         try {
-            return state.hasStrictAcls() ? SavedText.decode(content.bytes()) : plain;
-        } catch (IllegalArgumentException partlyBroken) {
+            return state.hasStrictAcls() ? AclText.decode(content.bytes()) : plain;
+        } catch (CharacterCodingException partlyBroken) {
             // The other lines still count.
             return plain;
         }

@@ -56,12 +56,12 @@ record Certificates(X509ExtendedKeyManager key, List<Link> path, X509ExtendedTru
      * @throws ConfigException with the file and the problem
      */
     static Certificates of(List<byte[]> contents, Tls tls, int replicaId) {
-        List<X509Certificate> chain = tls.certificateFile().parse(new Pem(contents.get(0))::certificates);
+        List<X509Certificate> chain = tls.certificateFile().parse(() -> new Pem(contents.get(0)).certificates());
         X509Certificate own = chain.get(0);
         PrivateKey key = tls.keyFile()
                 .parse(() ->
                         new Pem(contents.get(1)).keyOf(own, tls.certificate().toString()));
-        List<X509Certificate> authorities = tls.authorityFile().parse(new Pem(contents.get(2))::certificates);
+        List<X509Certificate> authorities = tls.authorityFile().parse(() -> new Pem(contents.get(2)).certificates());
         var authority = (X509ExtendedTrustManager)
                 tls.authorityFile().parse(() -> TlsKeys.trusting(authorities)).getTrustManagers()[0];
         try {

@@ -44,7 +44,7 @@ import io.lockservice.server.networks.Networks;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import java.io.IOException;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -504,12 +504,15 @@ class ConfigFileTest {
         assertEquals("::1", read(replica).replicas().get(0).host());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aFileMayBeSavedOnWindows(String encoding) throws IOException {
-        String saved = "\ufeff" + MINIMAL.replace("\n", "\r\n");
-        Path file = Files.write(directory.resolve("saved.yaml"), saved.getBytes(Charset.forName(encoding)));
+    @Test
+    void aFileMayBeSavedOnWindows() throws IOException {
+        Path file = Files.writeString(directory.resolve("saved.yaml"), "\ufeff" + MINIMAL.replace("\n", "\r\n"));
         assertEquals(read(MINIMAL), ConfigFile.read(file));
+
+        Files.writeString(file, MINIMAL, StandardCharsets.UTF_16);
+        String why =
+                assertThrows(ConfigException.class, () -> ConfigFile.read(file)).getMessage();
+        assertTrue(String.valueOf(why).contains("is UTF-16 text"), why);
     }
 
     @ParameterizedTest

@@ -27,19 +27,19 @@ final class SavedJsonTest extends ResourceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "UTF-8, false",
-        "UTF-8, true",
-        "UTF-16LE, false",
-        "UTF-16LE, true",
-        "UTF-16BE, false",
-        "UTF-16BE, true",
-    })
-    void acceptsEveryEncodingOfUnicode(String encoding, boolean marked) {
-        String body = (marked ? "\ufeff" : "") + "{\r\n\"waitMs\": 1000, \"keepPlace\": true, \"note\": \"é\"}\r\n";
-        String type = "Content-Type: application/json" + (marked ? "" : "; charset=" + encoding);
-        server.send("PUT", LOCK, body.getBytes(Charset.forName(encoding)), SESSION, type);
+    @ValueSource(strings = {"", "\ufeff"})
+    void acceptsUtf8AsWindowsSavesIt(String mark) {
+        server.send("PUT", LOCK, mark + "{\r\n\"waitMs\": 1000, \"keepPlace\": true, \"note\": \"é\"}\r\n", SESSION);
         assertEquals(ASKED, replica.next().call().request());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE"})
+    void namesAnotherEncoding(String encoding) {
+        String detail = server.send("PUT", LOCK, "{}".getBytes(Charset.forName(encoding)), SESSION)
+                .json()
+                .getString("detail");
+        assertTrue(detail.startsWith("the body is UTF-16 text; save it as UTF-8"), detail);
     }
 
     @ParameterizedTest

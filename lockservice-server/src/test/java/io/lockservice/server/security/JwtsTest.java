@@ -14,7 +14,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -38,7 +38,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys and tokens as login services make them. The JDK alone signs here, so that the library does not check itself. */
 @Tag("long")
@@ -200,15 +199,14 @@ class JwtsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void allKeysCountAsWindowsSavesThem(String encoding) throws Exception {
+    @Test
+    void allKeysCountAsWindowsSavesThem() throws Exception {
         // A key of 2,048 bits in the format PKCS#1 is the end of the same in the format of X.509.
         byte[] x509 = RSA.getPublic().getEncoded();
         String pkcs1 = pem("RSA PUBLIC KEY", Arrays.copyOfRange(x509, 24, x509.length));
         String pems = pkcs1 + pem("PUBLIC KEY", new byte[3]) + "the next one:\n" + pem(EC);
         for (String text : List.of(pems, set(jwk(RSA), jwk(EC)))) {
-            Jwts jwts = jwts(("\ufeff" + text.replace("\n", "\r\n")).getBytes(Charset.forName(encoding)));
+            Jwts jwts = jwts(("\ufeff" + text.replace("\n", "\r\n")).getBytes(StandardCharsets.UTF_8));
             assertEquals(
                     "alice", jwts.check(token(RSA, header("RS256"), claims())).principal());
             assertEquals(

@@ -1,6 +1,7 @@
 package io.lockservice.server.tls;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,7 +31,7 @@ class RevocationListTest {
         String file =
                 "\ufeff# billing\n" + Files.readString(authority.renew(billing).write(directory, "billing"));
         RevocationList withdrawn =
-                RevocationList.parse(file.replace("\n", "\r\n").getBytes(UTF_16LE));
+                RevocationList.parse(file.replace("\n", "\r\n").getBytes(UTF_8));
         assertTrue(withdrawn.contains(billing.chain()));
         assertFalse(withdrawn.contains(authority.sign("billing").chain()));
     }

@@ -12,7 +12,6 @@ import io.lockservice.client.credentials.SecureReplica;
 import io.lockservice.text.SavedText;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -23,8 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code lockctl certs}, and how all commands use what it creates. */
 @Timeout(60)
@@ -101,12 +98,10 @@ class CertsCommandTest {
         assertTrue(Files.notExists(certs.resolve("shop.pem")) && Files.notExists(certs.resolve("shop.key")));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
-    void aTokenIsAddedToAFileThatWindowsHasSaved(String encoding) throws IOException {
+    @Test
+    void aTokenIsAddedToAFileThatWindowsHasSaved() throws IOException {
         StaticToken shop = StaticToken.of("shop", "secret");
-        Path file = Files.writeString(
-                directory.resolve("tokens.txt"), "\ufeff" + shop.line() + "\r\n", Charset.forName(encoding));
+        Path file = Files.writeString(directory.resolve("tokens.txt"), "\ufeff" + shop.line() + "\r\n");
         String token = Ran.with(Map.of(), "", "token", "alice", "--add-to", file.toString())
                 .done()
                 .out()

@@ -27,7 +27,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -151,10 +150,8 @@ class ServiceStatusTest extends CommandTest {
         });
         shop.start();
         try {
-            Path headers = Files.writeString(
-                    directory.resolve("headers"),
-                    "\ufeffAuthorization:  Bearer secret \r\n\r\n",
-                    StandardCharsets.UTF_16LE);
+            Path headers =
+                    Files.writeString(directory.resolve("headers"), "\ufeffAuthorization:  Bearer secret \r\n\r\n");
             String line =
                     "register web 1 --address 127.0.0.1 --port 80 --check http:/health --health-interval 500ms --health-timeout 30 --check-port "
                             + shop.getAddress().getPort()

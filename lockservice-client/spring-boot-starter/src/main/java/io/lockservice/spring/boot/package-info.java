@@ -91,7 +91,7 @@
  *   <li>The cell's files have the same precedence as a local import in the same place: a later import overrides all of them except the
  *       profile-specific ones.
  *   <li>If the import is set in a system property or an environment variable, the cell overrides all local files.
- *   <li>All files, including {@code .properties} files, may be UTF-8 or UTF-16, with any line endings, and with or without a byte-order
+ *   <li>All files, including {@code .properties} files, must be UTF-8, with any line endings, and with or without a byte order
  *       mark. The starter refuses other encodings, tabs that indent YAML, and invisible characters in or after keys.
  * </ul>
  *

@@ -10,7 +10,6 @@ import io.lockservice.api.ProblemException;
 import io.lockservice.text.SavedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -126,25 +125,11 @@ final class JsonSyntax {
     }
 
     private static String text(byte[] body) {
-        if (isAscii(body)) {
-            // Skips the decoder, because most bodies are ASCII.
-            return new String(body, StandardCharsets.ISO_8859_1);
-        }
         try {
             return SavedText.decode(body);
         } catch (IllegalArgumentException e) {
             throw bad("the body " + e.getMessage());
         }
-    }
-
-    /** Whether the bytes are ASCII, and not UTF-16, which has zero bytes. */
-    private static boolean isAscii(byte[] body) {
-        for (byte each : body) {
-            if (each <= 0) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private static String position(JsonProcessingException e) {

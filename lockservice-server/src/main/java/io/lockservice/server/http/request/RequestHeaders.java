@@ -129,7 +129,7 @@ public record RequestHeaders(
     }
 
     /**
-     * Refuses a body whose Content-Type is not JSON in Unicode. HTML forms cannot send that type, so a form on another
+     * Refuses a body whose Content-Type is not JSON in UTF-8. HTML forms cannot send that type, so a form on another
      * site cannot change anything. A missing Content-Type is accepted.
      */
     public static void requireJson(MultiMap headers) {
@@ -142,12 +142,13 @@ public record RequestHeaders(
         boolean json = parts[0].strip().equalsIgnoreCase("application/json");
         for (int i = 1; i < parts.length && json; i++) {
             String parameter = parts[i].strip().toLowerCase(Locale.ROOT);
-            json = !parameter.startsWith("charset=") || parameter.matches("charset=\"?utf-(8|16(le|be)?)\"?");
+            json = !parameter.startsWith("charset=") || parameter.matches("charset=\"?utf-8\"?");
         }
         if (!json) {
             throw new ProblemException(
                     ProblemCode.UNSUPPORTED_MEDIA_TYPE,
-                    "send the body as JSON in UTF-8, with Content-Type: application/json or without that header");
+                    "send the body as JSON in UTF-8, with Content-Type: application/json or without that header, instead of "
+                            + type);
         }
     }
 

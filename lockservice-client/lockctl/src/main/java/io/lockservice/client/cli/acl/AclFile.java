@@ -6,6 +6,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Stat;
+import io.lockservice.cell.compat.AclText;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Problems;
@@ -14,8 +15,8 @@ import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.calls.Raw;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.text.SavedText;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -74,14 +75,14 @@ record AclFile(
             throw refusal;
         }
         try {
-            List<String> lines = SavedText.decode(file.value().getBytes())
+            List<String> lines = AclText.decode(file.value().getBytes())
                     .lines()
                     .map(String::strip)
                     .filter(line -> !line.isEmpty())
                     .toList();
             return new AclFile(acl, lines, file.entityTag());
-        } catch (IllegalArgumentException notText) {
-            throw CommandFailure.refused("not-read", DIRECTORY + acl + " " + notText.getMessage());
+        } catch (CharacterCodingException notText) {
+            throw CommandFailure.refused("not-read", DIRECTORY + acl + " is not UTF-8 text; write it again as UTF-8");
         }
     }
 

@@ -10,7 +10,6 @@ import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.text.FileFailure;
 import io.lockservice.text.SavedText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -79,15 +78,9 @@ public final class TokenCommand implements Callable<Integer> {
 
     private static void add(String line, Path file) {
         try {
-            byte[] saved = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
-            String before = SavedText.decode(saved);
+            String before = Files.exists(file) ? SavedText.decode(Files.readAllBytes(file)) : "";
             String added = (before.isEmpty() || before.endsWith("\n") ? "" : "\n") + line + "\n";
-            if (new String(saved, StandardCharsets.UTF_8).replace("\ufeff", "").equals(before.replace("\ufeff", ""))) {
-                Files.writeString(file, added, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-            } else {
-                // A line in UTF-8 would spoil a file in UTF-16.
-                Files.writeString(file, before + added);
-            }
+            Files.writeString(file, added, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IllegalArgumentException noText) {
             throw CommandFailure.refused("failed", "no token was created: " + file + " " + noText.getMessage());
         } catch (IOException failed) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -34,10 +35,9 @@ class SettingsFileTest {
         return refusal(file, text.getBytes(UTF_8));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void encodingsMarksAndLineEndsChangeNothing(String encoding) {
-        Charset charset = Charset.forName(encoding);
+    @Test
+    void marksAndLineEndsChangeNothing() {
+        Charset charset = StandardCharsets.UTF_8;
         List<String> expected = List.of("shop.name=Bücher 书 📚", "shop.text=a\nb\n", "size=3");
         for (String mark : List.of("", "\uFEFF")) {
             for (String end : List.of("\n", "\r\n", "\r")) {
@@ -65,6 +65,7 @@ class SettingsFileTest {
 
     @Test
     void anOldEncodingIsNotGuessed() {
+        assertThat(refusal("a.yml", "a: 1".getBytes(StandardCharsets.UTF_16))).contains("a.yml", "UTF-16");
         assertThat(refusal("a.properties", "a=1\r\nb=Bücher".getBytes(ISO_8859_1)))
                 .contains("a.properties", "line 2", "UTF-8");
         assertThat(refusal("a.yml", "a: 1\n# 书".getBytes(Charset.forName("GBK"))))

@@ -1,9 +1,9 @@
 package io.lockservice.zookeeper.copy;
 
+import io.lockservice.text.SavedText;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
@@ -148,21 +148,16 @@ final class ClientSettings {
                 : entry;
     }
 
-    /** Editors begin a file with a byte order mark, and older files of properties are in Latin-1. */
     private String text(Path file, String option) {
-        byte[] bytes;
         try {
-            bytes = Files.readAllBytes(file);
+            return SavedText.decode(Files.readAllBytes(file));
+        } catch (IllegalArgumentException otherEncoding) {
+            throw Failure.usage(file + " " + otherEncoding.getMessage() + ".");
         } catch (IOException failed) {
             // The name is left out, because somebody may have given the password in its place.
             throw Failure.usage("--" + side + "-" + option + " must name a file that can be read ("
                     + failed.getClass().getSimpleName() + ").");
         }
-        boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xFE) == 0xFE && (bytes[1] & 0xFE) == 0xFE;
-        String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-        return text.contains("\uFFFD")
-                ? new String(bytes, StandardCharsets.ISO_8859_1)
-                : text.replaceFirst("^\uFEFF", "");
     }
 
     String side() {

@@ -234,7 +234,7 @@ final class Ensemble implements AutoCloseable {
         return Window.result(probe(Op.setData(Address.ZXID, new byte[] {'1'}, -1))) != Code.NONODE;
     }
 
-    /** Whether this is a cell that has finished its upgrade to a version with {@link #raiseCounts}. Others know no such znode, or refuse. */
+    /** Whether this server supports {@link #raiseCounts}. ZooKeeper has no such znode. */
     boolean raisesCounts() {
         // A cell that knows the request checks the permissions. The copy needs none for this znode.
         Code code = Window.result(probe(raiseCounts(Address.RESERVED, 0, 0)));

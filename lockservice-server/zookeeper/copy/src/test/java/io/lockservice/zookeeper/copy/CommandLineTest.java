@@ -87,7 +87,16 @@ class CommandLineTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8,''", "UTF-8,\uFEFF", "UTF-16LE,\uFEFF", "UTF-16BE,\uFEFF", "ISO-8859-1,''"})
+    @CsvSource({"UTF-16, is UTF-16 text", "ISO-8859-1, Latin-1"})
+    void anotherEncodingIsNamed(String charset, String named, @TempDir Path directory) throws IOException {
+        Path digests = Files.writeString(directory.resolve("digests"), "a:grün", Charset.forName(charset));
+        Failure refused =
+                assertThrows(Failure.class, () -> new ClientSettings("source", null, null, digests, Map.of()));
+        assertTrue(String.valueOf(refused.getMessage()).contains(named), refused::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8,''", "UTF-8,\uFEFF"})
     void filesAreReadAsEditorsSaveThem(String charset, String mark, @TempDir Path directory) throws IOException {
         Path properties = Files.writeString(
                 directory.resolve("properties"),

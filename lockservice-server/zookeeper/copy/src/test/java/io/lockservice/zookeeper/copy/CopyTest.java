@@ -19,7 +19,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.client.certs.Subject;
 import io.lockservice.client.testkit.LockServiceCell;
-import io.lockservice.process.CellProcesses;
 import io.lockservice.server.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -202,24 +201,6 @@ class CopyTest {
             assertThrows(
                     KeeperException.BadArgumentsException.class,
                     () -> cellClient.setData("/zookeeper/counts", bytes(bad), -1));
-        }
-    }
-
-    @Test
-    void aCellGetsItsCountsOneByOneUntilItsUpgradeIsFinished(@TempDir Path directory) throws Exception {
-        put(zk, "/older");
-        try (CellProcesses older = new CellProcesses(directory)) {
-            older.members(1);
-            older.openZooKeeper();
-            older.useFirst("../../src/test/resources/version-8.jar");
-            for (int start = 0; start < 2; start++) {
-                write(zk, "/older", "data", 5);
-                older.start(1);
-                older.awaitLeader(0);
-                copy("--final", current, older.zooKeeper(1), "/older").is(0, "Both trees are equal");
-                older.kill(1);
-                older.useCurrent();
-            }
         }
     }
 
