@@ -28,7 +28,7 @@ public interface CellTransaction {
     CellTransaction read(String name);
 
     /**
-     * Adds a step that creates a file or replaces its content. If the cell runs version 10 or later, the step also creates missing parent
+     * Adds a step that creates a file or replaces its content. The step also creates missing parent
      * directories.
      */
     CellTransaction write(String name, byte[] content);

@@ -70,12 +70,8 @@ public final class SessionApi {
 
     public record OpenHandle(String handle, String name, long instance, List<String> modes, List<String> events) {}
 
-    /** {@code waitedMs} is null if the replica does not know how long the request has waited. */
     public record KeptAlive(
-            @Nullable Long leaseMs,
-            @Nullable Long remainingMs,
-            @Nullable Long waitedMs,
-            List<Event> events) {}
+            @Nullable Long leaseMs, @Nullable Long remainingMs, long waitedMs, List<Event> events) {}
 
     /** {@code json} has the fields of a {@code SessionListener.Event}. */
     public record Event(long seq, JsonNode json) {}

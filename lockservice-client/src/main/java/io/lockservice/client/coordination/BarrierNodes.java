@@ -11,7 +11,6 @@ import io.lockservice.client.txn.Guard;
 import io.lockservice.client.txn.Step;
 import io.lockservice.client.txn.Transaction;
 import io.vertx.core.Future;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,29 +21,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes of a double barrier. Released clients use them too, so their meaning must not change.
+ * The nodes of a double barrier. Clients of the previous release use them too, so their meaning must not change.
  *
  * <table>
  * <caption>Nodes in the directory</caption>
- * <tr><td>{@code in/<id>}</td><td>A program that has entered. It holds the lock, whose note says how many members it needs.
- *     A released client owns an ephemeral file instead</td></tr>
- * <tr><td>{@code round}</td><td>The ids of the members, one in each line. It is a {@link SharedEphemeralFile}, or permanent if a released
- *     client takes part, because that would not keep it</td></tr>
+ * <tr><td>{@code in/<id>}</td><td>A program that has entered. It holds the lock, whose note says how many members it needs</td></tr>
+ * <tr><td>{@code round}</td><td>The ids of the members, one in each line. It is a {@link SharedEphemeralFile}</td></tr>
  * </table>
  */
 record BarrierNodes(Session session, String name) {
     private static final Pattern NOTE = Pattern.compile("one of (\\d{1,3})");
-    private static final int UNKNOWN = 0;
-
     /** A program that has entered. {@code needs} is its number of members. */
     record Entrant(Stat node, String session, int needs) {
         String id() {
             return RecipeNodes.id(node);
-        }
-
-        /** Released clients do not say how many members they need. */
-        boolean isOfRelease() {
-            return needs == UNKNOWN;
         }
 
         Guard isPresent() {
@@ -52,7 +42,7 @@ record BarrierNodes(Session session, String name) {
         }
     }
 
-    /** A round that has begun. {@code name} has the cell's real name. */
+    /** A round that has begun. {@code name} has the cell's real name. Only a file that an old client left behind is permanent. */
     record Round(String name, long instance, boolean isPermanent, List<String> ids) {}
 
     /**
@@ -114,10 +104,6 @@ record BarrierNodes(Session session, String name) {
     private static State state(@Nullable Round round, List<Stat> files, Map<String, List<Reply.Holder>> locks) {
         List<Entrant> present = new ArrayList<>();
         for (Stat file : files) {
-            if (file.owner() != null) {
-                present.add(new Entrant(file, file.owner(), UNKNOWN));
-                continue;
-            }
             for (Reply.Holder holder : locks.getOrDefault(file.name(), List.of())) {
                 Matcher note = NOTE.matcher(holder.note());
                 if (note.matches()) {
@@ -136,11 +122,7 @@ record BarrierNodes(Session session, String name) {
         List<Guard> guards = new ArrayList<>(List.of(Guard.absent(round())));
         members.forEach(each -> guards.add(each.isPresent()));
         String ids = members.stream().map(Entrant::id).collect(Collectors.joining("\n"));
-        return transact(
-                guards,
-                members.stream().anyMatch(Entrant::isOfRelease)
-                        ? List.of(Step.write(round(), ids.getBytes(StandardCharsets.UTF_8)))
-                        : SharedEphemeralFile.creation(round(), ids));
+        return transact(guards, SharedEphemeralFile.creation(round(), ids));
     }
 
     /** Keeps the round's file until the round ends, unless it has ended already or {@code member} has left. */

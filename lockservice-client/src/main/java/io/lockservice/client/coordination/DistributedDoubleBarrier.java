@@ -156,10 +156,7 @@ public final class DistributedDoubleBarrier {
                     checkMemberCount(round.ids().size());
                     return lockRoundFileAndTryPass(ownLock, state, round);
                 }
-                state.present().stream()
-                        .filter(each -> !each.isOfRelease())
-                        .findFirst()
-                        .ifPresent(first -> checkMemberCount(first.needs()));
+                state.present().stream().findFirst().ifPresent(first -> checkMemberCount(first.needs()));
                 return (round == null ? tryStartRound(state) : nodes.endIfLeft(state))
                         .compose(changed -> changed ? checkRound(ownLock) : Future.succeededFuture(false));
             });
@@ -177,7 +174,7 @@ public final class DistributedDoubleBarrier {
         /** Chooses the members of a new round, and starts it. Returns false if there are not enough members. */
         private Future<Boolean> tryStartRound(BarrierNodes.State state) {
             List<BarrierNodes.Entrant> chosen = state.present().stream()
-                    .filter(each -> each.isOfRelease() || each.needs() == members)
+                    .filter(each -> each.needs() == members)
                     .limit(members)
                     .toList();
             return chosen.size() < members
@@ -193,7 +190,7 @@ public final class DistributedDoubleBarrier {
          */
         private Future<Boolean> lockRoundFileAndTryPass(
                 HeldLock ownLock, BarrierNodes.State state, BarrierNodes.Round round) {
-            if (!round.isPermanent() && instanceOfLockedRoundFile != round.instance()) {
+            if (instanceOfLockedRoundFile != round.instance()) {
                 BarrierNodes.Entrant self = state.present().stream()
                         .filter(each -> each.id().equals(id))
                         .findFirst()
@@ -203,7 +200,7 @@ public final class DistributedDoubleBarrier {
                     return checkRound(ownLock);
                 });
             }
-            if (round.isPermanent() || state.isKeptByAllMembers()) {
+            if (state.isKeptByAllMembers()) {
                 pass = new Pass(DistributedDoubleBarrier.this, ownLock, round.instance());
             }
             return Future.succeededFuture(pass != null);

@@ -22,11 +22,11 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * The nodes of a semaphore. Released clients use the first three in the same way, so their meaning must not change.
+ * The nodes of a semaphore. Clients of the previous release use them too, so their meaning must not change.
  *
  * <table>
  * <caption>Nodes in the directory</caption>
- * <tr><td>{@code permits}</td><td>The number of permits, a {@link SharedEphemeralFile}. Released clients create a permanent file</td></tr>
+ * <tr><td>{@code permits}</td><td>The number of permits, a {@link SharedEphemeralFile}. A permanent file that an old client left behind is valid too</td></tr>
  * <tr><td>{@code slots/0}, ...</td><td>The lock of each is a permit</td></tr>
  * <tr><td>{@code queue}</td><td>Requests wait for this lock. Its holder takes the lowest slot that becomes free</td></tr>
  * <tr><td>{@code waiting/<id>}</td><td>The queue shows one request of each session. Every further one holds a lock here</td></tr>
@@ -89,7 +89,7 @@ record SemaphoreNodes(String name, int permits) {
                 unavailable.add(slot);
             }
         });
-        // The limit counts slots beyond the last one, too. A released client with an outdated number may hold them.
+        // The limit counts slots beyond the last one, too. A client with an outdated number may hold them.
         return IntStream.range(0, permits)
                 .mapToObj(this::slot)
                 .filter(slot -> !unavailable.contains(slot))

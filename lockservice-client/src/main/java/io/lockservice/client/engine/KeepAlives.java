@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Confined to the loop.
  *
  * <p>If no keep-alive fails, half of the lease is always left: programs may reserve that much to stop in time. The lease counts
- * from when the answered keep-alive was sent, plus the time for which the cell says that it waited. A cell of an earlier
- * version does not report this time. The lease must then outlast two keep-alives, so the client lets each keep-alive wait less.
+ * from when the answered keep-alive was sent, plus the time for which the cell says that it waited.
  */
 public final class KeepAlives {
     /** How much of the lease is left after a keep-alive has waited, in percent: half, and a little for the round trips. */
@@ -40,7 +39,6 @@ public final class KeepAlives {
     private long leaseMs;
     private long ack;
     private long waitedNanos;
-    private boolean cellTellsWaits;
     private boolean stopped;
     private boolean holdsUpWriters;
     private Loop.@Nullable Timer timer;
@@ -145,8 +143,7 @@ public final class KeepAlives {
 
     private long waitMs() {
         long reserveMs = leaseMs * LEFT_PERCENT / 100;
-        long spareMs =
-                cellTellsWaits ? leftMs() - reserveMs : (Lease.believedMs(leaseMs, driftPercent) - reserveMs) / 2;
+        long spareMs = leftMs() - reserveMs;
         return Math.min(MAX_WAIT_MS, Math.max(pauseMs(), spareMs));
     }
 
@@ -162,9 +159,8 @@ public final class KeepAlives {
     private long extendLease(SessionApi.KeptAlive kept, long sentNanos) {
         leaseMs = Math.max(1, Objects.requireNonNullElse(kept.leaseMs(), leaseMs));
         long remainingMs = Math.min(leaseMs, Objects.requireNonNullElse(kept.remainingMs(), leaseMs));
-        cellTellsWaits = kept.waitedMs() != null;
         long tookMs = TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - sentNanos);
-        long waitedMs = Math.max(0, Math.min(tookMs, Objects.requireNonNullElse(kept.waitedMs(), 0L)));
+        long waitedMs = Math.max(0, Math.min(tookMs, kept.waitedMs()));
         answers.renewed(Lease.endNanos(sentNanos, waitedMs + remainingMs, driftPercent));
         return tookMs;
     }

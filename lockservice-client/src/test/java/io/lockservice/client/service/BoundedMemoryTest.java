@@ -10,7 +10,6 @@ import io.lockservice.Registration;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.virtual.ThreadedProgram;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -49,10 +48,11 @@ class BoundedMemoryTest {
         LockService service = LockServices.over(program.client, session);
         CompletableFuture<Hold> leader = new CompletableFuture<>();
         CompletableFuture<Hold> shard = new CompletableFuture<>();
-        AtomicReference<Optional<CellFile>> watched = new AtomicReference<>(Optional.empty());
+        AtomicReference<String> watched = new AtomicReference<>("");
         var candidacy = service.async().startCandidacy(APP + "/leader", hold -> work(hold, leader));
         var shards = program.get(() -> service.ownShards(APP + "/shards", 1, (_, hold) -> work(hold, shard)));
-        var watch = program.get(() -> service.watch(APP + "/config", watched::set));
+        var watch = program.get(() -> service.watch(
+                APP + "/config", file -> watched.set(file.map(CellFile::text).orElse(""))));
         Registration registration = program.get(() -> service.register("web", Endpoint.of("one", "10.0.0.1", 80)));
         program.passUntil("both callbacks run", 5, () -> leader.isDone() && shard.isDone());
 
@@ -61,10 +61,7 @@ class BoundedMemoryTest {
             String text = "period " + i;
             program.get(() -> service.write(APP + "/config", text));
             program.finish(i % 2 == 0 ? registration.reportUp() : registration.reportDown(text), 5);
-            program.passUntil(
-                    "the watch reports the write",
-                    5,
-                    () -> watched.get().map(CellFile::text).equals(Optional.of(text)));
+            program.passUntil("the watch reports the write", 5, () -> text.equals(watched.get()));
             program.passUnrecorded(period);
 
             int retained = program.retainedObjects(service, candidacy, shards, watch, registration);

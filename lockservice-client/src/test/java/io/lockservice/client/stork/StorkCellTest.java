@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Real Stork with a real cell. */
 @Tag("long")
+@SuppressWarnings("removal") // Applications still call the methods that Stork 3 has deprecated.
 class StorkCellTest extends CellTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 

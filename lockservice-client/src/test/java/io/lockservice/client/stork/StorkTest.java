@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 /** Real Stork with a cell on virtual time. */
 @Timeout(60)
 @Tag("long")
+@SuppressWarnings("removal") // Applications still call the methods that Stork 3 has deprecated.
 class StorkTest {
     private final ClientFixture fixture = new ClientFixture();
     private final NameRegistry registry = NameRegistry.of(fixture.client(), "caller");

@@ -35,7 +35,10 @@ final class VirtualContext {
             case "runOnContext" -> machine.after(0, () -> ((Handler<Object>) values[0]).handle(null));
             case "setTimer" -> {
                 long id = ++lastTimer;
-                timers.put(id, machine.after((Long) values[0], () -> ((Handler<Long>) values[1]).handle(id)));
+                timers.put(id, machine.after((Long) values[0], () -> {
+                    timers.remove(id);
+                    ((Handler<Long>) values[1]).handle(id);
+                }));
                 yield id;
             }
             case "cancelTimer" -> {

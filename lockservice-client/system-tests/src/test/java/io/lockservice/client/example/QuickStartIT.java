@@ -107,8 +107,8 @@ class QuickStartIT {
         Iterator<Integer> free = FreePorts.take(2 * REPLICAS).iterator();
         Map<String, String> chosen = new HashMap<>();
         return PORT.matcher(commands)
-                .replaceAll(port -> chosen.computeIfAbsent(
-                        port.group(), unused -> free.next().toString()));
+                .replaceAll(port ->
+                        chosen.computeIfAbsent(port.group(), _ -> free.next().toString()));
     }
 
     /** The commands cannot read the rest of the script, which is the standard input of the shell. */
