@@ -56,7 +56,6 @@ class NotTheCellTest {
                 nobody.detail());
     }
 
-    /** Older replicas name themselves only in answers about the cell. */
     @ParameterizedTest
     @ValueSource(strings = {"/health/ready", "/metrics", "/problems/lock-held"})
     void answersOfHealthAndMetricsAreAcceptedAsTheyAre(String path) {
@@ -161,7 +160,7 @@ class NotTheCellTest {
         int before = fixture.network.calls().size();
         fixture.time.advanceMs(9_500);
         assertTrue(session.isSafe(), "the lease is not over");
-        fixture.time.advanceMs(3_000);
+        fixture.time.advanceMs(4_000);
         assertEquals(Session.State.JEOPARDY, session.state());
         assertFalse(fixture.network.calls().size() - before > 200, "it is not asked all the time");
     }

@@ -79,8 +79,8 @@ final class ReconnectsTest {
 
     @Test
     void aLeaseWithLittleToSpareIsRenewedInThatTime() {
-        // The first keep-alive waits for 1.8 s, and the second for 3.3 s.
-        breakAfter(5_050, client -> client.openSession(SessionOptions.named("due")));
+        // The first keep-alive waits for 3.6 s, and the second for 3 s.
+        breakAfter(6_575, client -> client.openSession(SessionOptions.named("due")));
         assertEquals(FLEET, backAfter(100, Lane.KEEP_ALIVE));
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** Plants wrong rules into the client, and fails if the runs of {@link ClientSimulationTest}, or the test of a lease, miss it. */
+/** Plants wrong rules into the client, and fails if the runs of {@link ClientSimulationTest}, or the test of that rule, miss it. */
 @Tag("long")
 class ClientMutantsTest {
     private static final int MAX_SEEDS = 30;
@@ -55,7 +55,11 @@ class ClientMutantsTest {
         MutantLoader mutant =
                 new MutantLoader(directory, "watch/PendingTreeState", "return !lacking.isEmpty();", "return false;");
 
-        assertThat(firstViolation(mutant, "searchWatches")).containsPattern("a copy has");
+        assertTestFails(
+                "watch.TreeCacheTest",
+                "aFileWhoseContentComesInALaterReplyHoldsTheUpdateBack",
+                "a copy shows a file without its content",
+                mutant);
     }
 
     @Test
@@ -93,8 +97,13 @@ class ClientMutantsTest {
 
     /** The model {@code leases.pml} refers to the mutant by {@code name}. */
     private static void assertLeaseTestFails(String name, MutantLoader mutant) throws ReflectiveOperationException {
-        Class<?> type = mutant.loadClass("io.lockservice.client.SessionTest");
-        Method method = type.getDeclaredMethod("theLeaseCountsFromTheSendingOfTheKeepAliveLessTheClockDrift");
+        assertTestFails("SessionTest", "theLeaseCountsFromTheSendingOfTheKeepAliveLessTheClockDrift", name, mutant);
+    }
+
+    private static void assertTestFails(String testClass, String testMethod, String name, MutantLoader mutant)
+            throws ReflectiveOperationException {
+        Class<?> type = mutant.loadClass("io.lockservice.client." + testClass);
+        Method method = type.getDeclaredMethod(testMethod);
         Object test = ReflectionSupport.newInstance(type);
         assertThrows(AssertionError.class, () -> ReflectionSupport.invokeMethod(method, test), name);
     }

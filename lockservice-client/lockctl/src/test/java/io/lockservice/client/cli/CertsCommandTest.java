@@ -91,7 +91,6 @@ class CertsCommandTest {
         assertNotEquals(key, Files.readString(certs.resolve("billing.key")));
 
         Files.move(certs.resolve("authority.key"), directory.resolve("safe"));
-        // The released name of the option.
         certs("--revoke", "shop");
         String list = Files.readString(certs.resolve("withdrawn.txt"));
         assertTrue(list.startsWith("# billing, revoked on ") && list.contains(billing) && list.contains(shop), list);
