@@ -25,7 +25,7 @@ class NewerCellTest {
             locks --sort held     | {"locks":[{"name":"a","holders":[{"mode":"new"}],"new":1}]}       |
             sessions              | {"sessions":[{"session":"s","new":1}]}                            |
             sessions s            | {"session":"s","new":[1]}                                         |
-            services              | {"services":[{"instanceCount":1,"new":1}],"revision":1}           | {"services":[{"instanceCount":1,"new":1}]}
+            services              | {"services":[{"up":1,"new":1}],"revision":1}                      | {"services":[{"up":1,"new":1}]}
             resolve web --tag a   | {"instances":[{"tags":["a"],"new":1},{}],"revision":1,"new":2}    | {"instances":[{"tags":["a"],"new":1}],"revision":1,"new":2}
             ls /ls/local/a        | {"name":"/ls/c/a","instance":1,"new":1}                           | {"children":[{"name":"/ls/c/a","instance":1,"new":1}]}
             watch /ls/c --count 1 | {"events":[{"revision":1,"type":"new","new":1}],"revision":1}     | {"revision":1,"type":"new","new":1}

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.lockservice.client.calls.CellApi;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -128,7 +129,8 @@ class RenewedTokenTest {
                 .formatted(next, next);
         switch (exchange.getRequestURI().getPath()) {
             case "/v1/events" -> reply(exchange, 200, JSON, events);
-            case "/v1/cell/checkpoint" -> reply(exchange, 200, "application/octet-stream", "saved");
+            case "/v1/cell/checkpoint" ->
+                reply(exchange, 200, CellApi.REPORTED_BACKUP, "{\"step\":\"sending\",\"bytes\":5}\nsaved");
             default -> reply(exchange, 200, JSON, "{\"revision\":1,\"instances\":[]}");
         }
     }

@@ -61,7 +61,7 @@ class ServiceCommandsTest extends CommandTest {
         assertTrue(web.contains("1   10.0.0.1:80  1       blue,eu  zone=a    s"), web);
         assertTrue(web.contains("2   [::1]:81     3"), web);
         JsonNode json = run("services", "--json").done().json();
-        assertEquals(2, json.path("services").path(0).path("instanceCount").asInt());
+        assertEquals(2, json.path("services").path(0).path("up").asInt());
         assertEquals(
                 List.of("10.0.0.1", "::1"),
                 run("services", "web", "--json").done().json().path("instances").findValuesAsText("address"));
