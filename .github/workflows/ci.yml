@@ -121,7 +121,7 @@ jobs:
     steps:
       - uses: actions/deploy-pages@368f82528645a54fb793d4d04e342629a3f51346 # v5.0.1
 
-  # Builds and tests as the README says, with the runner's own JDK and Maven. Windows runs the steps in PowerShell 7.
+  # Builds and tests as the README says. Windows runs the steps in PowerShell 7.
   platforms:
     strategy:
       fail-fast: false
@@ -131,6 +131,18 @@ jobs:
     timeout-minutes: 60
     steps:
       - *checkout
+      - uses: actions/setup-java@d1374f8ac74474200d16ef8ecee22c7ae7a51880 # v6.3.0
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Install Maven 3.10
+        shell: bash
+        working-directory: ${{ runner.temp }}
+        env: {VERSION: 3.10.3}
+        run: |
+          mvn -B -ntp -q dependency:copy "-Dartifact=org.apache.maven:apache-maven:$VERSION:tar.gz:bin" -DoutputDirectory=.
+          tar -xf "apache-maven-$VERSION-bin.tar.gz"
+          echo "$RUNNER_TEMP/apache-maven-$VERSION/bin" >> "$GITHUB_PATH"
       - run: mvn -B -ntp -q "-Dmaven.test.skip=true" install
       - name: Start a cell and take a lock
         shell: bash

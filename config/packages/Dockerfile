@@ -1,5 +1,5 @@
 # The image has the Debian package. config/packages/image builds it, with target/packages as the context.
-ARG BASE_IMAGE=debian:12-slim
+ARG BASE_IMAGE=debian:13-slim
 FROM ${BASE_IMAGE}
 LABEL org.opencontainers.image.title=lockservice org.opencontainers.image.licenses=Apache-2.0
 # Kubernetes wants to know the number of the user, and that volumes belong to the same one in each version.
