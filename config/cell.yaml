@@ -50,8 +50,8 @@ replicas:
 #                permissions if it is used as a client principal. The certificate must list the replica's hosts as subject alternative
 #                names. If it has an extended key usage, that must include both serverAuth and clientAuth. Append any intermediate
 #                certificates to the same file. Default: certs/replica-{id}.pem.
-#   key          The replica's private key, without a passphrase. It can be an RSA, RSA-PSS, EC, Ed25519 or Ed448 key. With Ed448, Java 17
-#                fails the handshake of OpenSSL clients such as curl. Connections use TLS 1.2 or newer, and clients cannot renegotiate.
+#   key          The replica's private key, without a passphrase. It can be an RSA, RSA-PSS, EC, Ed25519 or Ed448 key.
+#                Connections use TLS 1.2 or newer, and clients cannot renegotiate.
 #                Default: certs/replica-{id}.key.
 #   authority    The certificate of the CA that signs the certificates of all replicas, and also those of clients if `http` is true. A
 #                replica rejects certificates from any other CA. Default: certs/authority.pem.

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 public class Cell {
     private static final Logger LOG = LoggerFactory.getLogger(Cell.class);
 
-    public static void main(String[] arguments) {
+    static void main(String[] arguments) {
         Micronaut.run(Cell.class, arguments);
     }
 

@@ -226,7 +226,7 @@ class SettingsSecretsTest extends SettingsFixture {
     @Test
     void theManualEncryptsAPassword(@TempDir Path local) throws IOException, InterruptedException {
         String page = read(PAGE);
-        int from = page.indexOf("```java\nclass Encrypt") + "```java\n".length();
+        int from = page.indexOf("```java\nvoid main") + "```java\n".length();
         Path program =
                 Files.writeString(local.resolve("Encrypt.java"), page.substring(from, page.indexOf("```", from)));
         ProcessBuilder java = new ProcessBuilder(

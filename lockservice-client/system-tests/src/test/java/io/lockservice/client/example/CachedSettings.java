@@ -11,7 +11,7 @@ import io.lockservice.client.watch.TreeCache;
 
 /** The program of docs/using/full-client/watches.md. */
 class CachedSettings {
-    public static void main(String[] urls) throws Exception {
+    void main(String[] urls) throws Exception {
         try (LockServiceClient client = LockServiceClient.connect(urls)) {
             Session session = client.openSession(SessionOptions.named("host-a")).await();
             Nodes nodes = Nodes.of(session);
@@ -21,7 +21,7 @@ class CachedSettings {
             try (TreeCache settings = TreeCache.of(client, "/ls/local/app")) {
                 settings.start().await();
                 Contents size = settings.get("/ls/local/app/size").orElseThrow();
-                System.out.println("the size is " + size.text());
+                IO.println("the size is " + size.text());
             }
         }
     }

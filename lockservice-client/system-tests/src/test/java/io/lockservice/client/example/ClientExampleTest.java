@@ -50,7 +50,7 @@ class ClientExampleTest extends CellTest {
 
     @Test
     void theFirstProgramAcquiresALock() throws Exception {
-        Example.main(cell.urls());
+        new Example().main(cell.urls());
         printed.await("I hold the lock");
     }
 

@@ -21,6 +21,8 @@ final class DocumentSnippets {
     private static final Pattern SNIPPET = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern IMPORT = Pattern.compile("(?m)^import .*;\n+");
     private static final Pattern TYPE = Pattern.compile("(?m)^(?:public |final )*class (\\w+)");
+    private static final Pattern COMPACT_MAIN = Pattern.compile("(?m)^void main\\(");
+    private static final Pattern RUN = Pattern.compile("java -cp \\S+ (\\w+)\\.java");
     private static final Pattern MEMBER = Pattern.compile("^(@|static |private )");
     private static final Pattern PLACE = Pattern.compile("(?m)^ *// The examples .* fit in here\\.\n");
     private static final Pattern LAST_BRACE = Pattern.compile("}\\s*$");
@@ -92,7 +94,22 @@ final class DocumentSnippets {
     }
 
     private static Stream<Snippet> snippets(String text) {
-        return SNIPPET.matcher(text).results().map(found -> Snippet.of(found.group(1)));
+        return SNIPPET.matcher(text)
+                .results()
+                .map(found -> Snippet.of(withClass(found.group(1), text.substring(found.end()))));
+    }
+
+    /**
+     * Adds the class and the import that Java implies for a compact source file, because the formatter rejects such files among the tests.
+     * The class gets the name of the file in the next command that runs a program.
+     */
+    private static String withClass(String block, String rest) {
+        Matcher main = COMPACT_MAIN.matcher(block);
+        if (!main.find()) {
+            return block;
+        }
+        String name = RUN.matcher(rest).results().findFirst().orElseThrow().group(1);
+        return "import module java.base;\n" + main.replaceFirst("class " + name + " {\n$0") + "}\n";
     }
 
     private static String filled(Snippet frame, List<Snippet> examples) {

@@ -8,14 +8,14 @@ import io.lockservice.client.threadlock.ThreadLocks;
 
 /** The program of docs/using/full-client/README.md. */
 class Example {
-    public static void main(String[] urls) throws Exception {
+    void main(String[] urls) throws Exception {
         try (LockServiceClient client = LockServiceClient.connect(urls)) {
             Session session =
                     client.openSession(SessionOptions.named("example")).await();
             // The examples of this manual fit in here.
             try (ThreadLock.Held held =
                     ThreadLocks.with(session).lock("/ls/local/app/job").hold()) {
-                System.out.println("I hold the lock, with token " + held.token());
+                IO.println("I hold the lock, with token " + held.token());
             }
         }
     }

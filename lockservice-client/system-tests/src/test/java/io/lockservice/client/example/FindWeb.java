@@ -8,13 +8,13 @@ import io.lockservice.client.registry.ServiceInstance;
 
 /** The program of docs/using/full-client/services.md. */
 class FindWeb {
-    public static void main(String[] urls) {
+    void main(String[] urls) {
         try (LockServiceClient client = LockServiceClient.connect(urls)) {
             NameRegistry registry = NameRegistry.of(client, "web on host-a");
             Registration web = registry.register("web", "host-a", Instance.at("10.0.0.7", 8080));
             web.registered().await();
             for (ServiceInstance each : registry.resolve("web").await().instances()) {
-                System.out.println(each.id() + " is at " + each.hostAndPort());
+                IO.println(each.id() + " is at " + each.hostAndPort());
             }
         }
     }

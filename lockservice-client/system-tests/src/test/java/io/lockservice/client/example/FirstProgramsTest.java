@@ -19,45 +19,45 @@ class FirstProgramsTest {
 
     @Test
     void locks(LockServiceCell cell) throws Exception {
-        SingleJob.main(cell.urls());
+        new SingleJob().main(cell.urls());
         printed.await("I run the job");
     }
 
     @Test
     void elections(LockServiceCell cell) throws Exception {
-        LeadOnce.main(cell.urls());
+        new LeadOnce().main(cell.urls());
         printed.await("I lead");
     }
 
     @Test
     void coordination(LockServiceCell cell) throws Exception {
-        LimitedImport.main(cell.urls());
+        new LimitedImport().main(cell.urls());
         printed.await("I import");
     }
 
     @Test
     void caches(LockServiceCell cell) throws Exception {
-        CachedSettings.main(cell.urls());
+        new CachedSettings().main(cell.urls());
         printed.await("the size is 4");
     }
 
     @Test
     void transactions(LockServiceCell cell) throws Exception {
-        OpenAccounts.main(cell.urls());
+        new OpenAccounts().main(cell.urls());
         printed.await("opened both accounts");
-        OpenAccounts.main(cell.urls());
+        new OpenAccounts().main(cell.urls());
         printed.await("changed nothing");
     }
 
     @Test
     void services(LockServiceCell cell) throws Exception {
-        FindWeb.main(cell.urls());
+        new FindWeb().main(cell.urls());
         printed.await("host-a is at 10.0.0.7:8080");
     }
 
     @Test
     void fencing(LockServiceCell cell) throws Exception {
-        LateWrite.main(cell.urls());
+        new LateWrite().main(cell.urls());
         printed.await("the former holder is refused");
     }
 }

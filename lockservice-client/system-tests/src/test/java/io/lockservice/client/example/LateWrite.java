@@ -7,17 +7,17 @@ import io.lockservice.LockService;
 
 /** The program of docs/using/fencing.md. */
 class LateWrite {
-    public static void main(String[] urls) throws Exception {
+    void main(String[] urls) throws Exception {
         String lock = "/ls/local/app/primary";
         Fence resource = Fence.inMemory();
         try (LockService cell = LockService.connect(urls)) {
             Hold former = cell.lock(lock);
             former.close();
             try (Hold current = cell.lock(lock)) {
-                System.out.println(resource.write(lock, current.token(), () -> "the holder writes"));
-                System.out.println(resource.write(lock, former.token(), () -> "the former holder writes"));
+                IO.println(resource.write(lock, current.token(), () -> "the holder writes"));
+                IO.println(resource.write(lock, former.token(), () -> "the former holder writes"));
             } catch (LockLostException e) {
-                System.out.println("the former holder is refused");
+                IO.println("the former holder is refused");
             }
         }
     }

@@ -7,12 +7,12 @@ import io.lockservice.client.election.Leadership;
 
 /** The program of docs/using/full-client/elections.md. */
 class LeadOnce {
-    public static void main(String[] urls) throws InterruptedException {
+    void main(String[] urls) throws InterruptedException {
         try (LockServiceClient client = LockServiceClient.connect(urls)) {
             LeaderLatch latch = LeaderLatch.of(client, "/ls/local/app/leader", ElectionOptions.named("host-a"));
             latch.start();
             Leadership leadership = latch.awaitLeadership();
-            System.out.println("I lead, with token " + leadership.token());
+            IO.println("I lead, with token " + leadership.token());
         }
     }
 }

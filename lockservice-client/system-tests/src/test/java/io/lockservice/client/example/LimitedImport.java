@@ -9,12 +9,12 @@ import io.lockservice.client.lock.HeldLock;
 
 /** The program of docs/using/full-client/coordination.md. */
 class LimitedImport {
-    public static void main(String[] urls) throws Exception {
+    void main(String[] urls) throws Exception {
         try (LockServiceClient client = LockServiceClient.connect(urls)) {
             Session session = client.openSession(SessionOptions.named("host-a")).await();
             DistributedSemaphore imports = DistributedSemaphore.of(session, "/ls/local/app/imports", 5);
             try (HeldLock permit = imports.request(PermitOptions.defaults()).await()) {
-                System.out.println("I import, with token " + permit.token());
+                IO.println("I import, with token " + permit.token());
             }
         }
     }

@@ -88,7 +88,7 @@ class LockServiceExampleTest {
 
     @Test
     void theFirstProgramTakesALock() throws Exception {
-        Orders.main(urls);
+        new Orders().main(urls);
         printed.await("I hold the lock");
     }
 

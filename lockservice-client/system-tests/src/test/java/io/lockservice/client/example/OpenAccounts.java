@@ -13,7 +13,7 @@ import io.lockservice.client.txn.TransactionResult;
 
 /** The program of docs/using/full-client/transactions.md. */
 class OpenAccounts {
-    public static void main(String[] urls) throws Exception {
+    void main(String[] urls) throws Exception {
         try (LockServiceClient client = LockServiceClient.connect(urls)) {
             Session session = client.openSession(SessionOptions.named("host-a")).await();
             Nodes.of(session).makeDirectories("/ls/local/app").await();
@@ -23,7 +23,7 @@ class OpenAccounts {
                             Step.write("/ls/local/app/bob", "10".getBytes(UTF_8)))
                     .commit(session)
                     .await();
-            System.out.println(result.succeeded() ? "opened both accounts" : "changed nothing");
+            IO.println(result.succeeded() ? "opened both accounts" : "changed nothing");
         }
     }
 }

@@ -5,10 +5,10 @@ import io.lockservice.LockService;
 
 /** The program of docs/using/java.md. */
 class Orders {
-    public static void main(String[] urls) throws InterruptedException {
+    void main(String[] urls) throws InterruptedException {
         try (LockService cell = LockService.connect(urls)) {
             try (Hold hold = cell.lock("/ls/local/app/nightly")) {
-                System.out.println("I hold the lock, with token " + hold.token());
+                IO.println("I hold the lock, with token " + hold.token());
             }
             // The examples of this page fit in here.
         }

@@ -5,10 +5,10 @@ import java.time.Duration;
 
 /** The program of the README. The test of a release runs it too, and needs its message and its end. */
 class Scheduler {
-    public static void main(String[] urls) throws Exception {
+    void main(String[] urls) throws Exception {
         try (var cell = LockService.connect(urls)) {
             cell.elect("/ls/local/app/scheduler", hold -> {
-                System.out.println("Elected: I hold the lock, with token " + hold.token());
+                IO.println("Elected: I hold the lock, with token " + hold.token());
                 hold.waitLost(Duration.ofSeconds(10));
             });
         }

@@ -8,16 +8,16 @@ import java.util.concurrent.TimeUnit;
 
 /** The program of docs/using/full-client/locks.md. */
 class SingleJob {
-    public static void main(String[] urls) throws InterruptedException {
+    void main(String[] urls) throws InterruptedException {
         try (LockServiceClient client = LockServiceClient.connect(urls)) {
             ThreadLocks locks = ThreadLocks.with(client, SessionOptions.named("host-a"));
             ThreadLock lock = locks.lock("/ls/local/app/job");
             if (!lock.tryLock(30, TimeUnit.SECONDS)) {
-                System.out.println("the lock is taken, or the cell did not answer");
+                IO.println("the lock is taken, or the cell did not answer");
                 return;
             }
             try (ThreadLock.Held held = lock.held()) {
-                System.out.println("I run the job, with token " + held.token());
+                IO.println("I run the job, with token " + held.token());
             }
         }
     }

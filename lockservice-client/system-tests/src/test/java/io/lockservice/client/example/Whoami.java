@@ -4,13 +4,13 @@ import io.lockservice.LockService;
 import java.nio.file.Path;
 
 class Whoami {
-    public static void main(String[] urls) throws InterruptedException {
+    void main(String[] urls) throws InterruptedException {
         try (var cell = LockService.builder()
                 .urls(urls)
                 .authority(Path.of("certs/authority.pem"))
                 .certificate(Path.of("certs/operator.pem"), Path.of("certs/operator.key"))
                 .connect()) {
-            System.out.println(cell.request("GET", "/v1/whoami", ""));
+            IO.println(cell.request("GET", "/v1/whoami", ""));
         }
     }
 }

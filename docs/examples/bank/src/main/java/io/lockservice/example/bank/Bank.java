@@ -24,7 +24,7 @@ public final class Bank {
         this.cell = cell;
     }
 
-    public static void main(String[] arguments) throws InterruptedException {
+    static void main(String[] arguments) throws InterruptedException {
         try (LockService cell = LockService.connect()) {
             Bank bank = new Bank(cell);
             bank.openAccounts();
@@ -41,7 +41,7 @@ public final class Bank {
 
     /** Only the first program opens them. For the others the condition does not hold. */
     private void openAccounts() throws InterruptedException {
-        CellTransaction opening = cell.transaction().ifMissing(ACCOUNTS.get(0));
+        CellTransaction opening = cell.transaction().ifMissing(ACCOUNTS.getFirst());
         ACCOUNTS.forEach(account -> opening.write(account, "100"));
         isCommitted(opening);
     }
@@ -51,7 +51,7 @@ public final class Bank {
         for (int i = 0; i < 20; i++) {
             Collections.shuffle(accounts);
             transfer(
-                    accounts.get(0),
+                    accounts.getFirst(),
                     accounts.get(1),
                     ThreadLocalRandom.current().nextInt(1, 50));
         }
@@ -84,8 +84,7 @@ public final class Bank {
         ACCOUNTS.forEach(reads::read);
         List<Long> balances =
                 reads.commit().values().stream().map(Bank::balance).toList();
-        System.out.println(
-                "total " + balances.stream().mapToLong(Long::longValue).sum() + " in " + balances);
+        IO.println("total " + balances.stream().mapToLong(Long::longValue).sum() + " in " + balances);
     }
 
     private static boolean isCommitted(CellTransaction transaction) throws InterruptedException {

@@ -38,7 +38,7 @@ public final class Fleet {
         this.cell = cell;
     }
 
-    public static void main(String[] arguments) throws Exception {
+    static void main(String[] arguments) throws Exception {
         if (arguments.length != 2 || !List.of("manager", "machine").contains(arguments[0])) {
             System.err.println("usage: fleet.jar manager NAME | machine NAME");
             System.exit(2);
@@ -77,7 +77,7 @@ public final class Fleet {
         cell.follow(SERVICE, all -> {
             if (all.stream()
                     .anyMatch(each -> each.id().equals(name) && !each.metadata().equals(self.metadata()))) {
-                System.out.println("the old " + name + " was replaced, and stops");
+                IO.println("the old " + name + " was replaced, and stops");
                 System.exit(0);
             }
         });
@@ -88,7 +88,7 @@ public final class Fleet {
 
     /** The manager looks at the state, not at changes. So a new manager needs nothing from the last one. */
     private void manage(Hold hold) throws IOException, InterruptedException {
-        System.out.println("this manager is in charge");
+        IO.println("this manager is in charge");
         AtomicReference<List<Endpoint>> fleet = new AtomicReference<>(List.of());
         Subscription following = cell.follow(SERVICE, fleet::set);
         Map<String, Long> bootingSince = new HashMap<>();
@@ -101,7 +101,7 @@ public final class Fleet {
                 }
             } while (!hold.waitLost(Duration.ofMillis(200)));
         } finally {
-            System.out.println("this manager is no longer in charge");
+            IO.println("this manager is no longer in charge");
         }
     }
 
@@ -111,11 +111,11 @@ public final class Fleet {
         if (found != null && found.tags().contains("healthy")) {
             bootingSince.remove(name);
             if (!found.equals(announced.put(name, found))) {
-                System.out.println(name + " is healthy at " + found.hostAndPort() + ", pid "
+                IO.println(name + " is healthy at " + found.hostAndPort() + ", pid "
                         + found.metadata().get("pid"));
             }
         } else if (bootingSince.putIfAbsent(name, System.nanoTime()) == null) {
-            System.out.println(name + " is " + (found != null ? "broken" : "missing") + ": starting a new one");
+            IO.println(name + " is " + (found != null ? "broken" : "missing") + ": starting a new one");
             boot(name);
         }
     }

@@ -24,7 +24,7 @@ public final class Primary {
         this.name = name;
     }
 
-    public static void main(String[] arguments) throws Exception {
+    static void main(String[] arguments) throws Exception {
         if (arguments.length != 1) {
             System.err.println("usage: primary.jar database | NAME");
             System.exit(2);
@@ -42,22 +42,22 @@ public final class Primary {
                 LockService.builder().name(name).lease(Duration.ofSeconds(5)).connect();
         // After Ctrl-C the next primary starts at once. After kill -9 it starts when the lease has ended.
         Runtime.getRuntime().addShutdownHook(new Thread(cell::close));
-        System.out.println(name + " is a candidate");
+        IO.println(name + " is a candidate");
         // If the database fails, this program hands over and is a candidate again.
         cell.elect("/ls/local/examples/primary", this::lead, LockOption.retryOnError());
     }
 
     private void lead(Hold hold) throws SQLException, InterruptedException {
-        System.out.println(name + " is the primary, with token " + hold.token());
+        IO.println(name + " is the primary, with token " + hold.token());
         try (Connection database = DriverManager.getConnection(DATABASE)) {
             database.setAutoCommit(false);
             do {
                 // The process may be paused right here, for longer than its lease. So the database has to check too.
                 writeInvoice(database, hold.token());
-                System.out.println(name + " wrote an invoice with token " + hold.token());
+                IO.println(name + " wrote an invoice with token " + hold.token());
             } while (!hold.waitLost(Duration.ofMillis(500)));
         } finally {
-            System.out.println(name + " is no longer the primary");
+            IO.println(name + " is no longer the primary");
         }
     }
 
@@ -96,7 +96,6 @@ public final class Primary {
         }
         String port = System.getenv().getOrDefault("DATABASE_PORT", "7392");
         Server server = Server.createTcpServer("-tcpPort", port).start();
-        System.out.println(
-                "the database is at jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/mem:invoices;USER=billing");
+        IO.println("the database is at jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/mem:invoices;USER=billing");
     }
 }

@@ -16,9 +16,9 @@ import org.springframework.stereotype.Component;
 @EnableScheduling
 @EnableSchedulerLock(defaultLockAtMostFor = "20s")
 public class ScheduledJob {
-    public static void main(String[] arguments) {
+    static void main(String[] arguments) {
         SpringApplication.run(ScheduledJob.class, arguments);
-        System.out.println("waiting for the next run");
+        IO.println("waiting for the next run");
     }
 
     @Component
@@ -32,7 +32,7 @@ public class ScheduledJob {
         public void write() {
             // Fails if the annotation has no effect, for example because the call did not go through Spring.
             LockAssert.assertLocked();
-            System.out.println("wrote the report at " + Instant.now().truncatedTo(ChronoUnit.MILLIS));
+            IO.println("wrote the report at " + Instant.now().truncatedTo(ChronoUnit.MILLIS));
         }
     }
 }

@@ -13,7 +13,7 @@ public final class Settings {
 
     private Settings() {}
 
-    public static void main(String[] arguments) throws InterruptedException {
+    static void main(String[] arguments) throws InterruptedException {
         try (LockService cell = LockService.builder().startInBackground(true).connect()) {
             if (arguments.length == 2 && arguments[0].equals("set")) {
                 cell.write(FILE, arguments[1]);
@@ -29,12 +29,12 @@ public final class Settings {
     private static void serve(LockService cell) throws InterruptedException {
         Subscription settings = cell.watch(FILE, file -> {
             current = file.map(CellFile::text).orElse(DEFAULT);
-            System.out.println("the settings are " + current);
+            IO.println("the settings are " + current);
         });
         // No request may see the default by mistake, so a start during an outage waits here.
         settings.started().join();
         while (true) {
-            System.out.println("a request is answered with " + current);
+            IO.println("a request is answered with " + current);
             Thread.sleep(1_000);
         }
     }

@@ -17,7 +17,7 @@ public final class Worker {
 
     private Worker() {}
 
-    public static void main(String[] arguments) throws InterruptedException {
+    static void main(String[] arguments) throws InterruptedException {
         if (arguments.length != 1) {
             System.err.println("usage: shards.jar NAME");
             System.exit(2);
@@ -37,14 +37,14 @@ public final class Worker {
     private static void work(LockService cell, int shard, Hold hold) throws InterruptedException {
         String file = "positions/" + shard;
         long position = Long.parseLong(cell.read(file).map(CellFile::text).orElse("0"));
-        System.out.println("took shard " + shard + " with token " + hold.token() + " at position " + position);
+        IO.println("took shard " + shard + " with token " + hold.token() + " at position " + position);
         // The wait stands for the work on one entry of the queue.
         while (!hold.waitLost(Duration.ofMillis(500))) {
             position++;
             // The cell refuses this write if the shard has moved on, so a paused worker cannot set the position back.
             cell.write(file, Long.toString(position), WriteOption.fencedBy(hold));
         }
-        System.out.println("gave up shard " + shard);
+        IO.println("gave up shard " + shard);
     }
 
     /** Stands for an operator's tool: each line of the input is a new weight. */
@@ -54,9 +54,9 @@ public final class Worker {
             try {
                 int weight = Integer.parseInt(input.nextLine().strip());
                 shards.setWeight(weight).join();
-                System.out.println(weight == 0 ? "drained" : "the weight is now " + weight);
+                IO.println(weight == 0 ? "drained" : "the weight is now " + weight);
             } catch (NumberFormatException | CompletionException wrong) {
-                System.out.println("type a weight from 1 to 65535, or 0 to drain this worker");
+                IO.println("type a weight from 1 to 65535, or 0 to drain this worker");
             }
         }
     }

@@ -94,6 +94,6 @@ final class CallsByDns implements Calls {
         }
         return dns.resolveA(target)
                 .compose(ip4 -> ip4.isEmpty() ? dns.resolveAAAA(target) : Future.succeededFuture(ip4))
-                .map(ip -> HostAndPort.create(ip.get(0), record.port()));
+                .map(ip -> HostAndPort.create(ip.getFirst(), record.port()));
     }
 }

@@ -33,12 +33,12 @@ record Settings(
 
     /** Reads the settings. The defaults fit the embedded cell. Throws if a setting is invalid. */
     static Settings of(List<String> arguments, Map<String, String> environment) {
-        if (arguments.size() < 2 || arguments.size() > 3 || !SERVICES.contains(arguments.get(0))) {
+        if (arguments.size() < 2 || arguments.size() > 3 || !SERVICES.contains(arguments.getFirst())) {
             throw new IllegalArgumentException(USAGE);
         }
         HostAndPort listen = address(arguments.size() == 3 ? arguments.get(2) : "127.0.0.1:0");
         return new Settings(
-                arguments.get(0),
+                arguments.getFirst(),
                 arguments.get(1),
                 listen.host(),
                 listen.port(),

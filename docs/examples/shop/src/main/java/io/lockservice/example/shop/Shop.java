@@ -35,7 +35,7 @@ public final class Shop {
     }
 
     /** Starts the program in {@code arguments}, and returns when it listens. */
-    public static void main(String[] arguments) throws InterruptedException {
+    static void main(String[] arguments) throws InterruptedException {
         if (System.getProperty("java.util.logging.SimpleFormatter.format") == null) {
             System.setProperty("java.util.logging.SimpleFormatter.format", "%1$tT.%1$tL %4$s %5$s%6$s%n");
         }
@@ -79,9 +79,9 @@ public final class Shop {
         try {
             registry.shutdown()
                     .timeout(GOODBYE_SECONDS, TimeUnit.SECONDS)
-                    .transform(ignored -> server.shutdown(GOODBYE_SECONDS, TimeUnit.SECONDS))
-                    .transform(ignored -> client.shutdown().timeout(GOODBYE_SECONDS, TimeUnit.SECONDS))
-                    .transform(ignored -> vertx.close())
+                    .transform(_ -> server.shutdown(GOODBYE_SECONDS, TimeUnit.SECONDS))
+                    .transform(_ -> client.shutdown().timeout(GOODBYE_SECONDS, TimeUnit.SECONDS))
+                    .transform(_ -> vertx.close())
                     .toCompletionStage()
                     .toCompletableFuture()
                     .get(STOP_WITHIN_SECONDS, TimeUnit.SECONDS);

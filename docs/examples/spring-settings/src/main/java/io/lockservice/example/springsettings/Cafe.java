@@ -12,7 +12,7 @@ import org.springframework.stereotype.Component;
 /** Prints its offer whenever the settings change. Only application.properties mentions the cell. */
 @SpringBootApplication
 public class Cafe {
-    public static void main(String[] arguments) {
+    static void main(String[] arguments) {
         SpringApplication.run(Cafe.class, arguments);
     }
 
@@ -47,7 +47,7 @@ public class Cafe {
 
         @EventListener({ApplicationReadyEvent.class, RefreshScopeRefreshedEvent.class})
         public void show() {
-            System.out.println("today: " + offer.text());
+            IO.println("today: " + offer.text());
         }
     }
 }

@@ -22,11 +22,11 @@ public final class UserNames {
         this.cell = cell;
     }
 
-    public static void main(String[] arguments) throws InterruptedException {
+    static void main(String[] arguments) throws InterruptedException {
         boolean isDone = false;
         try (LockService cell = LockService.connect()) {
             isDone = new UserNames(cell).run(arguments);
-            System.out.println(isDone ? "done" : "refused: a name belongs to somebody else");
+            IO.println(isDone ? "done" : "refused: a name belongs to somebody else");
         } catch (IllegalArgumentException | CellException failure) {
             System.err.println(failure.getMessage());
             System.exit(2);
