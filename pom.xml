@@ -83,7 +83,9 @@
     <errorprone.version>2.54.0</errorprone.version>
     <!-- The latest release for which all gRPC modules are published. -->
     <grpc.version>1.86.0</grpc.version>
-    <jackson.version>2.23.1</jackson.version>
+    <!-- The server uses Jackson 3. The client uses Jackson 2, because its API returns a JsonNode of that version. -->
+    <jackson.version>3.3.1</jackson.version>
+    <jackson-2.version>2.23.1</jackson-2.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <jmustache.version>1.17</jmustache.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -169,6 +171,13 @@
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson-2.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>

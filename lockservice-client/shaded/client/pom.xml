@@ -67,8 +67,6 @@
           <artifactSet>
             <excludes>
               <exclude>io.lockservice:lockservice-client-api</exclude>
-              <!-- A newer JDK adds Jackson 3 to Vert.x, which works without it. -->
-              <exclude>tools.jackson.core:*</exclude>
             </excludes>
           </artifactSet>
           <filters combine.self="override">

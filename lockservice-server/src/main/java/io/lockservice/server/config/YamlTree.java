@@ -1,10 +1,5 @@
 package io.lockservice.server.config;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
-import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,11 +8,21 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLParser;
+import tools.jackson.dataformat.yaml.YAMLSchema;
 
 /** Reads one YAML document and reports errors with their position. */
 record YamlTree(String file, YAMLParser parser) {
     /** More than any valid file needs, and small enough to avoid a stack overflow. */
     private static final int MAX_DEPTH = 16;
+
+    /** With the default schema, {@code ~} would be text instead of null. */
+    private static final YAMLFactory YAML =
+            YAMLFactory.builder().yamlSchema(YAMLSchema.CORE).build();
 
     private static final Pattern PROBLEM_LINE = Pattern.compile("^ in .*, line (\\d{1,7}), column", Pattern.MULTILINE);
 
@@ -38,7 +43,7 @@ record YamlTree(String file, YAMLParser parser) {
      */
     static YamlNode read(String file, String text) {
         refuseLookalikes(file, text);
-        try (YAMLParser parser = new YAMLFactory().createParser(new StringReader(text))) {
+        try (YAMLParser parser = (YAMLParser) YAML.createParser(ObjectReadContext.empty(), new StringReader(text))) {
             YamlTree tree = new YamlTree(file, parser);
             if (parser.nextToken() == null) {
                 return new YamlNode.Empty();
@@ -48,10 +53,8 @@ record YamlTree(String file, YAMLParser parser) {
                 throw new ConfigException(file, "", "has more than one YAML document; give one");
             }
             return root;
-        } catch (JsonProcessingException broken) {
+        } catch (JacksonException broken) {
             throw new ConfigException(file, "", "line " + line(broken) + " is not YAML: " + reason(broken));
-        } catch (IOException impossible) {
-            throw new ConfigException(file, "", "cannot be read: " + impossible.getMessage());
         }
     }
 
@@ -73,7 +76,7 @@ record YamlTree(String file, YAMLParser parser) {
     }
 
     /** The node at the parser's current token. */
-    private YamlNode node(String path, int depth) throws IOException {
+    private YamlNode node(String path, int depth) {
         if (depth > MAX_DEPTH) {
             throw new ConfigException(file, path, "is nested too deeply; no key is so deep");
         }
@@ -84,11 +87,11 @@ record YamlTree(String file, YAMLParser parser) {
             case START_OBJECT -> mapping(path, depth);
             case START_ARRAY -> sequence(path, depth);
             case VALUE_NULL -> new YamlNode.Empty();
-            default -> new YamlNode.Text(parser.getText());
+            default -> new YamlNode.Text(parser.getString());
         };
     }
 
-    private YamlNode mapping(String path, int depth) throws IOException {
+    private YamlNode mapping(String path, int depth) {
         Map<String, YamlNode> entries = new LinkedHashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String key = parser.currentName();
@@ -102,7 +105,7 @@ record YamlTree(String file, YAMLParser parser) {
         return new YamlNode.Mapping(entries);
     }
 
-    private YamlNode sequence(String path, int depth) throws IOException {
+    private YamlNode sequence(String path, int depth) {
         List<YamlNode> items = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             items.add(node(path + "[" + items.size() + "]", depth + 1));
@@ -114,7 +117,7 @@ record YamlTree(String file, YAMLParser parser) {
      * The line of the problem. YAML's own error message contains it, while the location of the exception is that of the
      * last valid token.
      */
-    private static int line(JsonProcessingException broken) {
+    private static int line(JacksonException broken) {
         Matcher mark = PROBLEM_LINE.matcher(message(broken));
         int line = broken.getLocation() == null ? 1 : broken.getLocation().getLineNr();
         while (mark.find()) {
@@ -124,7 +127,7 @@ record YamlTree(String file, YAMLParser parser) {
     }
 
     /** The line of the parser's message that describes the problem, without context and internal details. */
-    private static String reason(JsonProcessingException broken) {
+    private static String reason(JacksonException broken) {
         String said = message(broken);
         if (said.startsWith("while scanning an a")) {
             // The value starts an alias or an anchor.
@@ -139,7 +142,7 @@ record YamlTree(String file, YAMLParser parser) {
         return state < 0 ? reason : reason.substring(0, state);
     }
 
-    private static String message(JsonProcessingException broken) {
+    private static String message(JacksonException broken) {
         @Nullable String message = broken.getOriginalMessage();
         return message == null ? "" : message;
     }

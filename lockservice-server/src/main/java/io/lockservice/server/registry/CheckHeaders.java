@@ -1,6 +1,5 @@
 package io.lockservice.server.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Content;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The content of an {@code InstanceMark.HEADERS}: the headers that a check sends, which may be secrets.
@@ -52,10 +52,10 @@ public record CheckHeaders(String target, Map<String, String> values) {
         JsonNode json = FileJson.read(content);
         Map<String, String> values = new LinkedHashMap<>();
         json.path("headers").properties().stream()
-                .filter(each -> problem(each.getKey(), each.getValue().asText()) == null)
+                .filter(each -> problem(each.getKey(), FileJson.text(each.getValue())) == null)
                 .limit(MAX)
-                .forEach(each -> values.put(each.getKey(), each.getValue().asText()));
-        return new CheckHeaders(json.path("target").asText(), Collections.unmodifiableMap(values));
+                .forEach(each -> values.put(each.getKey(), FileJson.text(each.getValue())));
+        return new CheckHeaders(FileJson.text(json.path("target")), Collections.unmodifiableMap(values));
     }
 
     /** Why a check cannot send this header, or null if it can. Never quotes the value. */
@@ -73,10 +73,10 @@ public record CheckHeaders(String target, Map<String, String> values) {
     /** The content of the mark. Equal headers have equal bytes. */
     public Content toContent() {
         return FileJson.write(json -> {
-            json.writeStringField("target", target);
-            json.writeObjectFieldStart("headers");
+            json.writeStringProperty("target", target);
+            json.writeObjectPropertyStart("headers");
             for (Map.Entry<String, String> each : values.entrySet()) {
-                json.writeStringField(each.getKey(), each.getValue());
+                json.writeStringProperty(each.getKey(), each.getValue());
             }
             json.writeEndObject();
         });

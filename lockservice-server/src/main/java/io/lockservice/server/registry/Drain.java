@@ -1,9 +1,9 @@
 package io.lockservice.server.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Content;
 import io.lockservice.cell.acl.TeamRights;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The content of an {@code InstanceMark.DRAIN}, with its time and author.
@@ -32,8 +32,8 @@ public record Drain(
         return new Drain(
                 Health.of(json).reason(),
                 !TeamRights.isTeamDrain(content),
-                json.path("address").asText(""),
-                json.path("teamReason").textValue(),
+                FileJson.textOrEmpty(json.path("address")),
+                json.path("teamReason").stringValueOpt().orElse(null),
                 sinceMs,
                 by);
     }
@@ -60,14 +60,14 @@ public record Drain(
     public Content toContent() {
         return FileJson.write(json -> {
             if (!isOfOperator) {
-                json.writeBooleanField(TeamRights.TEAM_FIELD, true);
+                json.writeBooleanProperty(TeamRights.TEAM_FIELD, true);
             }
             health().writeFields(json);
             if (!address.isEmpty()) {
-                json.writeStringField("address", address);
+                json.writeStringProperty("address", address);
             }
             if (teamReason != null) {
-                json.writeStringField("teamReason", teamReason);
+                json.writeStringProperty("teamReason", teamReason);
             }
         });
     }

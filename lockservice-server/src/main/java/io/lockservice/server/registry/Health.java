@@ -1,9 +1,8 @@
 package io.lockservice.server.registry;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
 import java.util.Objects;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A status with its reason.
@@ -22,8 +21,8 @@ public record Health(Status status, String reason) {
 
     /** An unknown status counts as up, because a file from before statuses existed may use the field for something else. */
     static Health of(JsonNode json) {
-        Status status = Objects.requireNonNullElse(Status.of(json.path("status").asText()), Status.UP);
-        return new Health(status, json.path("reason").asText(""));
+        Status status = Objects.requireNonNullElse(Status.of(FileJson.text(json.path("status"))), Status.UP);
+        return new Health(status, FileJson.textOrEmpty(json.path("reason")));
     }
 
     /** A file that a client has written itself can have a reason of any length. */
@@ -38,17 +37,17 @@ public record Health(Status status, String reason) {
     }
 
     /** {@code sinceMs} is 0 for a status that begins with this write. */
-    void writeFields(JsonGenerator json, long sinceMs) throws IOException {
+    void writeFields(JsonGenerator json, long sinceMs) {
         writeFields(json);
         if (sinceMs > 0) {
-            json.writeNumberField(SINCE, sinceMs);
+            json.writeNumberProperty(SINCE, sinceMs);
         }
     }
 
-    void writeFields(JsonGenerator json) throws IOException {
-        json.writeStringField("status", status.label());
+    void writeFields(JsonGenerator json) {
+        json.writeStringProperty("status", status.label());
         if (!reason.isEmpty()) {
-            json.writeStringField("reason", reason);
+            json.writeStringProperty("reason", reason);
         }
     }
 }

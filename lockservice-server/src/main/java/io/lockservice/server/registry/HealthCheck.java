@@ -1,8 +1,5 @@
 package io.lockservice.server.registry;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -13,6 +10,8 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * How the cell checks an instance. A check has no host: it goes to the address of its instance.
@@ -127,13 +126,13 @@ public record HealthCheck(Kind kind, String path, List<String> headerNames, Map<
     /** The check in the file of an instance at {@code port}, or null if it has no valid one. Numbers are kept within their limits. */
     static @Nullable HealthCheck of(JsonNode json, int port) {
         ToLongFunction<Amount> values = each ->
-                Math.max(each.min, Math.min(each.max, json.path(each.field).asLong(each.standard(port))));
+                Math.max(each.min, Math.min(each.max, FileJson.number(json.path(each.field), each.standard(port))));
         for (Kind kind : Kind.values()) {
             JsonNode value = json.path(kind.field());
-            if (kind == Kind.TCP ? value.booleanValue() : value.isTextual() && kind.takes(value.asText())) {
-                return of(kind, kind == Kind.TCP ? "" : value.asText(), values)
+            if (kind == Kind.TCP ? value.booleanValue(false) : value.isString() && kind.takes(FileJson.text(value))) {
+                return of(kind, kind == Kind.TCP ? "" : FileJson.text(value), values)
                         .sending(StreamSupport.stream(json.path("headerNames").spliterator(), false)
-                                .map(JsonNode::asText)
+                                .map(FileJson::text)
                                 .toList());
             }
         }
@@ -145,19 +144,19 @@ public record HealthCheck(Kind kind, String path, List<String> headerNames, Map<
         return amounts.getOrDefault(amount, amount.standard);
     }
 
-    void writeField(JsonGenerator json) throws IOException {
-        json.writeObjectFieldStart("check");
+    void writeField(JsonGenerator json) {
+        json.writeObjectPropertyStart("check");
         if (kind == Kind.TCP) {
-            json.writeBooleanField(kind.field(), true);
+            json.writeBooleanProperty(kind.field(), true);
         } else {
-            json.writeStringField(kind.field(), path);
+            json.writeStringProperty(kind.field(), path);
         }
         if (!headerNames.isEmpty()) {
-            json.writeFieldName("headerNames");
+            json.writeName("headerNames");
             json.writeArray(headerNames.toArray(String[]::new), 0, headerNames.size());
         }
         for (Amount each : Amount.values()) {
-            json.writeNumberField(each.field, get(each));
+            json.writeNumberProperty(each.field, get(each));
         }
         json.writeEndObject();
     }

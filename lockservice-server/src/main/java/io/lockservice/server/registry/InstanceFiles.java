@@ -1,12 +1,12 @@
 package io.lockservice.server.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Content;
 import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Stat;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The files about one instance: its registration and its {@link InstanceMark marks}. Each can exist without the others.
@@ -79,7 +79,7 @@ public record InstanceFiles(
 
     /** A status has begun with the last write of its file, unless that write has kept an earlier time. */
     private static long since(JsonNode json, Stat file) {
-        long kept = json.path(Health.SINCE).asLong(0);
+        long kept = FileJson.number(json.path(Health.SINCE), 0);
         return kept > 0 && kept < file.modifiedAt() ? kept : file.modifiedAt();
     }
 
@@ -114,23 +114,23 @@ public record InstanceFiles(
             JsonNode json = FileJson.read(content);
             return new Result(
                     Health.of(json),
-                    json.path("target").asText(),
+                    FileJson.text(json.path("target")),
                     since(json, file),
-                    json.path("skipped").textValue(),
+                    json.path("skipped").stringValueOpt().orElse(null),
                     file.instance(),
-                    Math.max(0, json.path("downMs").asLong(0)));
+                    Math.max(0, FileJson.number(json.path("downMs"), 0)));
         }
 
         /** The content of the mark. */
         public Content toContent() {
             return FileJson.write(json -> {
                 health.writeFields(json, sinceMs);
-                json.writeStringField("target", target);
+                json.writeStringProperty("target", target);
                 if (skipped != null) {
-                    json.writeStringField("skipped", skipped);
+                    json.writeStringProperty("skipped", skipped);
                 }
                 if (downMs > 0) {
-                    json.writeNumberField("downMs", downMs);
+                    json.writeNumberProperty("downMs", downMs);
                 }
             });
         }

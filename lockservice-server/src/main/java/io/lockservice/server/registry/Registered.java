@@ -1,15 +1,14 @@
 package io.lockservice.server.registry;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.io.SerializedString;
 import io.lockservice.server.registry.InstanceFiles.Registration;
 import io.lockservice.server.registry.InstanceFiles.Result;
 import io.lockservice.text.HostAddress;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.io.SerializedString;
 
 /** A registered instance of a service, as callers see it. Immutable. */
 public final class Registered {
@@ -98,13 +97,13 @@ public final class Registered {
     }
 
     /** Writes the fields of {@link #json} into the current object. */
-    public void writeFields(JsonGenerator generator) throws IOException {
-        generator.writeStringField("id", id);
+    public void writeFields(JsonGenerator generator) {
+        generator.writeStringProperty("id", id);
         instance().writeFields(generator);
-        generator.writeStringField("session", session());
+        generator.writeStringProperty("session", session());
         health.writeFields(generator);
         if (drain != null) {
-            generator.writeBooleanField("drained", true);
+            generator.writeBooleanProperty("drained", true);
         }
     }
 

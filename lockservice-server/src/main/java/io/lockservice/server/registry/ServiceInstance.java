@@ -1,15 +1,14 @@
 package io.lockservice.server.registry;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Content;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The address and other properties that an instance of a service registers: the content of its file
@@ -73,20 +72,20 @@ public record ServiceInstance(
     }
 
     /** Writes the fields into the current object, except the status, which drains and checks can override. */
-    void writeFields(JsonGenerator json) throws IOException {
-        json.writeStringField("address", address);
-        json.writeNumberField("port", port);
-        json.writeArrayFieldStart("tags");
+    void writeFields(JsonGenerator json) {
+        json.writeStringProperty("address", address);
+        json.writeNumberProperty("port", port);
+        json.writeArrayPropertyStart("tags");
         for (String tag : tags) {
             json.writeString(tag);
         }
         json.writeEndArray();
-        json.writeObjectFieldStart("metadata");
+        json.writeObjectPropertyStart("metadata");
         for (Map.Entry<String, String> each : metadata.entrySet()) {
-            json.writeStringField(each.getKey(), each.getValue());
+            json.writeStringProperty(each.getKey(), each.getValue());
         }
         json.writeEndObject();
-        json.writeNumberField("weight", weight);
+        json.writeNumberProperty("weight", weight);
         if (check != null) {
             check.writeField(json);
         }
@@ -102,19 +101,20 @@ public record ServiceInstance(
 
     static @Nullable ServiceInstance of(JsonNode json) {
         JsonNode address = json.path("address");
-        int port = json.path("port").asInt(0);
-        int weight = json.path("weight").asInt(1);
-        if (!address.isTextual() || address.asText().isEmpty() || !isUnsignedShort(port) || !isUnsignedShort(weight)) {
+        int port = (int) FileJson.number(json.path("port"), 0);
+        int weight = (int) FileJson.number(json.path("weight"), 1);
+        if (!address.isString()
+                || FileJson.text(address).isEmpty()
+                || !isUnsignedShort(port)
+                || !isUnsignedShort(weight)) {
             return null;
         }
         List<String> tags = new ArrayList<>();
-        json.path("tags").forEach(tag -> tags.add(tag.asText()));
+        json.path("tags").forEach(tag -> tags.add(FileJson.text(tag)));
         Map<String, String> metadata = new LinkedHashMap<>();
-        json.path("metadata")
-                .properties()
-                .forEach(each -> metadata.put(each.getKey(), each.getValue().asText()));
+        json.path("metadata").properties().forEach(each -> metadata.put(each.getKey(), FileJson.text(each.getValue())));
         return new ServiceInstance(
-                address.asText(),
+                FileJson.text(address),
                 port,
                 tags,
                 metadata,

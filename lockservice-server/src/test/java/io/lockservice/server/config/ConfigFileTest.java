@@ -355,6 +355,7 @@ class ConfigFileTest {
                 "security: {jwt: []} | is an empty list",
                 "security: {jwt: [{keys: a, issuer: b, audience: c}]} | security.jwt[0].prefix: is missing",
                 "security: {jwt: [{keys: a, issuer: b, audience: c, prefix: }]} | nothing is not text",
+                "security: {jwt: [{keys: a, issuer: b, audience: c, prefix: ~}]} | nothing is not text",
                 "security: {jwt: [{keys: a, issuer: b, audience: c, prefix: oper}]} | and a colon",
                 "security: {jwt: [{keys: a, issuer: b, audience: c, prefix: ''}, {keys: a, issuer: b, audience: c, prefix: ''}]} | give each its own",
                 "security: {jwt: {keys: 'http://a', issuer: b, audience: c}} | is no HTTPS address",

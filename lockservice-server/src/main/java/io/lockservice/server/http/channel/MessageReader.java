@@ -1,10 +1,5 @@
 package io.lockservice.server.http.channel;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
@@ -12,14 +7,18 @@ import io.lockservice.server.http.request.RequestHeaders;
 import io.lockservice.text.Characters;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Parses messages strictly. Copies the value of {@code body} byte for byte. Throws a problem if the message as a whole
@@ -37,8 +36,6 @@ final class MessageReader {
 
     private static final int BYTE_ORDER_MARK = 0xEF;
     private static final JsonFactory FACTORY = JsonFactory.builder()
-            // Clients choose the field names, and interned names would stay in memory.
-            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             // Accept any depth here. The resource refuses a body that is too deep, and the channel stays open.
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(ChannelSettings.MAX_MESSAGE_BYTES)
@@ -91,11 +88,11 @@ final class MessageReader {
     Message read(byte[] bytes) {
         checkText(bytes);
         forget();
-        try (JsonParser json = FACTORY.createParser(bytes)) {
+        try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), bytes)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 throw refused("a message is one JSON object");
             }
-            for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+            for (String name = json.nextName(); name != null; name = json.nextName()) {
                 json.nextToken();
                 field(json, name, bytes);
             }
@@ -103,10 +100,8 @@ final class MessageReader {
                 throw refused("a message is one JSON object with nothing after it");
             }
             return message();
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw refused("the message is not valid JSON; see RFC 8259");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
@@ -150,7 +145,7 @@ final class MessageReader {
         return (seen & field.bit) != 0;
     }
 
-    private void field(JsonParser json, String name, byte[] bytes) throws IOException {
+    private void field(JsonParser json, String name, byte[] bytes) {
         Field field = Field.of(name);
         if (field == null) {
             json.skipChildren();
@@ -181,7 +176,7 @@ final class MessageReader {
     }
 
     /** The value if it is a whole number from 1 to 2^53 - 1, otherwise 0. */
-    private static long number(JsonParser json) throws IOException {
+    private static long number(JsonParser json) {
         if (json.currentToken() == JsonToken.VALUE_NUMBER_INT
                 && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
             long number = json.getLongValue();
@@ -191,15 +186,15 @@ final class MessageReader {
         return 0;
     }
 
-    private @Nullable String text(JsonParser json) throws IOException {
+    private @Nullable String text(JsonParser json) {
         if (json.currentToken() == JsonToken.VALUE_STRING) {
-            return json.getText();
+            return json.getString();
         }
         json.skipChildren();
         return null;
     }
 
-    private void method(JsonParser json) throws IOException {
+    private void method(JsonParser json) {
         String text = text(json);
         if (text == null || !Characters.areAll(text, 'A', 'Z')) {
             wrong("method", "method is text such as \"GET\"");
@@ -208,7 +203,7 @@ final class MessageReader {
         }
     }
 
-    private void path(JsonParser json) throws IOException {
+    private void path(JsonParser json) {
         String text = text(json);
         if (text == null || !text.startsWith("/") || !Characters.areAll(text, '!', '~')) {
             wrong("path", "path is text that begins with /, percent-encoded, such as \"/v1/locks/ls/local/name\"");
@@ -217,14 +212,14 @@ final class MessageReader {
         }
     }
 
-    private void headers(JsonParser json) throws IOException {
+    private void headers(JsonParser json) {
         if (json.currentToken() != JsonToken.START_OBJECT) {
             json.skipChildren();
             wrong("headers", "headers is an object of text by name");
             return;
         }
         headers = MultiMap.caseInsensitiveMultiMap();
-        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+        for (String name = json.nextName(); name != null; name = json.nextName()) {
             json.nextToken();
             String value = text(json);
             if (value == null || !isHeader(name) || !isHeader(value)) {
@@ -254,7 +249,7 @@ final class MessageReader {
         return !text.isEmpty();
     }
 
-    private void more(JsonParser json) throws IOException {
+    private void more(JsonParser json) {
         JsonToken token = json.currentToken();
         if (token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE) {
             more = token == JsonToken.VALUE_TRUE;
@@ -264,7 +259,7 @@ final class MessageReader {
         }
     }
 
-    private void base64(JsonParser json) throws IOException {
+    private void base64(JsonParser json) {
         String text = text(json);
         try {
             if (text != null) {
@@ -277,7 +272,7 @@ final class MessageReader {
         wrong("base64", "base64 must be text in Base64 (RFC 4648, section 4)");
     }
 
-    private static byte[] cutOut(JsonParser json, byte[] bytes) throws IOException {
+    private static byte[] cutOut(JsonParser json, byte[] bytes) {
         int start = (int) json.currentTokenLocation().getByteOffset();
         json.skipChildren();
         json.finishToken();

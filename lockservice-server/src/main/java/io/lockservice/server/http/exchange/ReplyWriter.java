@@ -58,7 +58,7 @@ final class ReplyWriter {
         JsonText.Writing fields = json -> {
             ProblemJson.fields(json, problem, server.replica()::originOf);
             if (traced != null) {
-                json.writeStringField("traceId", traced.trace().toString());
+                json.writeStringProperty("traceId", traced.trace().toString());
             }
         };
         send(status, problem.code().label(), answer, new RequestTransport.Body(PROBLEM, JsonText.object(fields)));

@@ -1,9 +1,9 @@
 package io.lockservice.server.http.json;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
 
 /**
  * Says what is wrong with a text that is not JSON. The parser's own messages name its classes, and advise options that no caller can set.
@@ -31,7 +31,7 @@ final class JsonMistake {
                     "^Unexpected character \\('['\u2018\u201c\u201d]'",
                     "write names and text in straight double quotes"),
             new Kind(
-                    "^Unexpected character \\('([]}])'.*(field name|value)",
+                    "^Unexpected character \\('([]}])'.*(property name|value)",
                     "a value is missing before '$1', or there is a comma too many"),
             new Kind("expecting double-quote", "write the name of a field in double quotes"),
             new Kind("expecting comma", "a comma is missing"),
@@ -39,7 +39,7 @@ final class JsonMistake {
 
     private JsonMistake() {}
 
-    static String reason(JsonProcessingException failure) {
+    static String reason(JacksonException failure) {
         for (Kind kind : KINDS) {
             Matcher found = kind.message().matcher(String.valueOf(failure.getOriginalMessage()));
             if (found.find()) {

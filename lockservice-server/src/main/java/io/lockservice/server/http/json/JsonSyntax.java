@@ -1,20 +1,19 @@
 package io.lockservice.server.http.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
 import io.lockservice.text.SavedText;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Parses JSON into plain values: {@link String}, {@link Long}, {@link Boolean}, {@link Map}, {@link List},
@@ -60,7 +59,7 @@ final class JsonSyntax {
     /** Parses the object in {@code body}, or {@code null}. Throws a bad request for the field {@code body}, or for a repeated field. */
     static @Nullable Map<String, Object> object(byte[] body) {
         String text = text(body);
-        try (JsonParser parser = FACTORY.createParser(text)) {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             JsonToken first = parser.nextToken();
             if (first != JsonToken.START_OBJECT && first != JsonToken.VALUE_NULL) {
                 throw bad("the body must be one JSON object");
@@ -70,14 +69,12 @@ final class JsonSyntax {
                 throw bad("the body must be one JSON object with nothing after it");
             }
             return fields;
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
             throw bad("the body is not valid JSON" + position(e) + ": " + JsonMistake.reason(e));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
-    private static Map<String, Object> object(JsonParser parser, @Nullable Place within) throws IOException {
+    private static Map<String, Object> object(JsonParser parser, @Nullable Place within) {
         Map<String, Object> fields = new LinkedHashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String name = parser.currentName();
@@ -91,7 +88,7 @@ final class JsonSyntax {
         return fields;
     }
 
-    private static List<Object> array(JsonParser parser, Place within) throws IOException {
+    private static List<Object> array(JsonParser parser, Place within) {
         List<Object> values = new ArrayList<>();
         while (parser.nextToken() != JsonToken.END_ARRAY) {
             values.add(value(parser, new Place(within, null, values.size())));
@@ -99,11 +96,11 @@ final class JsonSyntax {
         return values;
     }
 
-    private static Object value(JsonParser parser, Place place) throws IOException {
+    private static Object value(JsonParser parser, Place place) {
         return switch (parser.currentToken()) {
             case START_OBJECT -> object(parser, place);
             case START_ARRAY -> array(parser, place);
-            case VALUE_STRING -> parser.getText();
+            case VALUE_STRING -> parser.getString();
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
             case VALUE_NULL -> NULL;
@@ -117,7 +114,7 @@ final class JsonSyntax {
         return value == Math.rint(value) && Math.abs(value) <= EXACT ? (Object) (long) value : (Object) value;
     }
 
-    private static Object wholeNumber(JsonParser parser) throws IOException {
+    private static Object wholeNumber(JsonParser parser) {
         if (parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
             return parser.getDoubleValue();
         }
@@ -132,7 +129,7 @@ final class JsonSyntax {
         }
     }
 
-    private static String position(JsonProcessingException e) {
+    private static String position(JacksonException e) {
         return e.getLocation() == null
                 ? ""
                 : " at line " + e.getLocation().getLineNr() + ", column "

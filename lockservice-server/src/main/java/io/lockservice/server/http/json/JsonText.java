@@ -1,23 +1,23 @@
 package io.lockservice.server.http.json;
 
-import com.fasterxml.jackson.core.JsonEncoding;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
-import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonEncoding;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /** Writes JSON with Jackson's generator, without reflection. Fields keep the order in which they are written. */
 public final class JsonText {
-    private static final JsonFactory FACTORY = new JsonFactory();
+    private static final JsonFactory FACTORY =
+            JsonFactory.builderWithJackson2Defaults().build();
 
     private JsonText() {}
 
@@ -25,7 +25,7 @@ public final class JsonText {
     @FunctionalInterface
     public interface Writing {
         /** Writes to {@code json}. */
-        void to(JsonGenerator json) throws IOException;
+        void to(JsonGenerator json);
     }
 
     /** A JSON object with the fields that {@code fields} writes. */
@@ -40,10 +40,8 @@ public final class JsonText {
     /** The JSON value that {@code value} writes, in a new buffer. */
     public static Buffer value(Writing value) {
         Written written = new Written();
-        try (JsonGenerator json = FACTORY.createGenerator(written, JsonEncoding.UTF8)) {
+        try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), written, JsonEncoding.UTF8)) {
             value.to(json);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
         return written.text();
     }
@@ -90,23 +88,22 @@ public final class JsonText {
     }
 
     /** Writes a number, or {@code null} if it is negative, which means unknown. */
-    public static void known(JsonGenerator json, String field, long value) throws IOException {
+    public static void known(JsonGenerator json, String field, long value) {
         if (value < 0) {
-            json.writeNullField(field);
+            json.writeNullProperty(field);
         } else {
-            json.writeNumberField(field, value);
+            json.writeNumberProperty(field, value);
         }
     }
 
     /** Writes milliseconds since 1970 as a time of RFC 3339, or {@code null} for 0, which means unknown. */
-    public static void time(JsonGenerator json, String field, long ms) throws IOException {
-        json.writeStringField(field, ms == 0 ? null : Rfc3339.format(ms));
+    public static void time(JsonGenerator json, String field, long ms) {
+        json.writeStringProperty(field, ms == 0 ? null : Rfc3339.format(ms));
     }
 
     /** Writes an array with one object for each of {@code items}. */
-    public static <T> void objects(JsonGenerator json, String field, Iterable<T> items, Each<T> each)
-            throws IOException {
-        json.writeArrayFieldStart(field);
+    public static <T> void objects(JsonGenerator json, String field, Iterable<T> items, Each<T> each) {
+        json.writeArrayPropertyStart(field);
         for (T item : items) {
             json.writeStartObject();
             each.fields(json, item);
@@ -116,21 +113,21 @@ public final class JsonText {
     }
 
     /** Writes an object whose values are strings. */
-    public static void texts(JsonGenerator json, String field, Map<String, String> texts) throws IOException {
-        json.writeObjectFieldStart(field);
+    public static void texts(JsonGenerator json, String field, Map<String, String> texts) {
+        json.writeObjectPropertyStart(field);
         for (Map.Entry<String, String> each : texts.entrySet()) {
-            json.writeStringField(each.getKey(), each.getValue());
+            json.writeStringProperty(each.getKey(), each.getValue());
         }
         json.writeEndObject();
     }
 
     /** Writes an array of strings, or {@code null}. */
-    public static void texts(JsonGenerator json, String field, @Nullable Iterable<String> texts) throws IOException {
+    public static void texts(JsonGenerator json, String field, @Nullable Iterable<String> texts) {
         if (texts == null) {
-            json.writeNullField(field);
+            json.writeNullProperty(field);
             return;
         }
-        json.writeArrayFieldStart(field);
+        json.writeArrayPropertyStart(field);
         for (String text : texts) {
             json.writeString(text);
         }
@@ -141,6 +138,6 @@ public final class JsonText {
     @FunctionalInterface
     public interface Each<T> {
         /** Writes the fields of {@code item}. */
-        void fields(JsonGenerator json, T item) throws IOException;
+        void fields(JsonGenerator json, T item);
     }
 }

@@ -1,14 +1,13 @@
 package io.lockservice.server.http.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Grant;
 import io.lockservice.api.Reply;
 import io.lockservice.api.TraceId;
 import io.lockservice.request.SessionOrigin;
-import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** Writes locks, holders and grants as JSON. Each method adds fields to the current object. */
 public final class LockJson {
@@ -18,38 +17,39 @@ public final class LockJson {
     private LockJson() {}
 
     /** A granted lock, for the session that acquired it. */
-    public static void granted(JsonGenerator json, Reply.Granted granted) throws IOException {
+    public static void granted(JsonGenerator json, Reply.Granted granted) {
         Grant grant = granted.grant();
-        json.writeStringField("name", grant.name());
-        json.writeStringField("mode", grant.mode().label());
-        json.writeStringField("session", grant.session());
-        json.writeStringField("sequencer", grant.sequencer().toString());
-        json.writeNumberField("token", grant.token());
-        json.writeNumberField("lockGeneration", grant.lockGeneration());
-        json.writeNumberField("instance", grant.instance());
+        json.writeStringProperty("name", grant.name());
+        json.writeStringProperty("mode", grant.mode().label());
+        json.writeStringProperty("session", grant.session());
+        json.writeStringProperty("sequencer", grant.sequencer().toString());
+        json.writeNumberProperty("token", grant.token());
+        json.writeNumberProperty("lockGeneration", grant.lockGeneration());
+        json.writeNumberProperty("instance", grant.instance());
         JsonText.known(json, "leaseRemainingMs", granted.leaseRemainingMs());
         trace(json, granted.trace());
     }
 
     /** A granted lock in the list of a session. */
-    public static void held(JsonGenerator json, Grant grant) throws IOException {
-        json.writeStringField("name", grant.name());
-        json.writeStringField("mode", grant.mode().label());
-        json.writeStringField("sequencer", grant.sequencer().toString());
-        json.writeNumberField("token", grant.token());
+    public static void held(JsonGenerator json, Grant grant) {
+        json.writeStringProperty("name", grant.name());
+        json.writeStringProperty("mode", grant.mode().label());
+        json.writeStringProperty("sequencer", grant.sequencer().toString());
+        json.writeNumberProperty("token", grant.token());
     }
 
     /** The length of the whole of {@code list}, which is the list with this index in its reply. */
-    public static void count(JsonGenerator json, String field, List<?> list, Reply.@Nullable Part part, int index)
-            throws IOException {
-        json.writeNumberField(field, part == null ? list.size() : part.counts().get(index));
+    public static void count(JsonGenerator json, String field, List<?> list, Reply.@Nullable Part part, int index) {
+        json.writeNumberProperty(
+                field, part == null ? list.size() : part.counts().get(index));
     }
 
     /** The state of a lock, with its holders and waiters. */
-    public static void state(JsonGenerator json, Reply.LockState lock, Origins origins) throws IOException {
-        json.writeStringField("name", lock.name());
-        json.writeStringField("mode", lock.mode() == null ? "free" : lock.mode().label());
-        json.writeNumberField("lockGeneration", lock.lockGeneration());
+    public static void state(JsonGenerator json, Reply.LockState lock, Origins origins) {
+        json.writeStringProperty("name", lock.name());
+        json.writeStringProperty(
+                "mode", lock.mode() == null ? "free" : lock.mode().label());
+        json.writeNumberProperty("lockGeneration", lock.lockGeneration());
         count(json, "holderCount", lock.holders(), lock.part(), 0);
         count(json, "waiterCount", lock.waiters(), lock.part(), 1);
         holders(json, "holders", lock.holders(), origins);
@@ -66,8 +66,7 @@ public final class LockJson {
     }
 
     /** An array of holders. */
-    public static void holders(JsonGenerator json, String field, List<Reply.Holder> holders, Origins origins)
-            throws IOException {
+    public static void holders(JsonGenerator json, String field, List<Reply.Holder> holders, Origins origins) {
         sessions(json, field, holders, LockJson::holder, holder -> origins.of(holder.session()));
     }
 
@@ -76,42 +75,41 @@ public final class LockJson {
             String field,
             List<T> all,
             JsonText.Each<T> each,
-            Function<T, @Nullable SessionOrigin> originOf)
-            throws IOException {
-        json.writeArrayFieldStart(field);
+            Function<T, @Nullable SessionOrigin> originOf) {
+        json.writeArrayPropertyStart(field);
         for (int i = 0; i < all.size(); i++) {
             json.writeStartObject();
             each.fields(json, all.get(i));
             SessionOrigin origin = i < MAX_ORIGINS ? originOf.apply(all.get(i)) : null;
             if (origin != null && origin.address() != null) {
-                json.writeStringField("host", origin.host());
-                json.writeStringField("address", origin.address());
+                json.writeStringProperty("host", origin.host());
+                json.writeStringProperty("address", origin.address());
             }
             json.writeEndObject();
         }
         json.writeEndArray();
     }
 
-    private static void holder(JsonGenerator json, Reply.Holder holder) throws IOException {
-        json.writeStringField("session", holder.session());
-        json.writeStringField("client", holder.client());
-        json.writeStringField("mode", holder.mode().label());
-        json.writeNumberField("token", holder.token());
+    private static void holder(JsonGenerator json, Reply.Holder holder) {
+        json.writeStringProperty("session", holder.session());
+        json.writeStringProperty("client", holder.client());
+        json.writeStringProperty("mode", holder.mode().label());
+        json.writeNumberProperty("token", holder.token());
         JsonText.known(json, "heldMs", holder.heldMs());
-        json.writeStringField("note", holder.note());
+        json.writeStringProperty("note", holder.note());
         trace(json, holder.trace());
     }
 
-    private static void trace(JsonGenerator json, @Nullable TraceId trace) throws IOException {
+    private static void trace(JsonGenerator json, @Nullable TraceId trace) {
         if (trace != null) {
-            json.writeStringField("traceId", trace.toString());
+            json.writeStringProperty("traceId", trace.toString());
         }
     }
 
-    private static void waiter(JsonGenerator json, Reply.Waiter waiter) throws IOException {
-        json.writeStringField("session", waiter.session());
-        json.writeStringField("client", waiter.client());
-        json.writeStringField("mode", waiter.mode().label());
+    private static void waiter(JsonGenerator json, Reply.Waiter waiter) {
+        json.writeStringProperty("session", waiter.session());
+        json.writeStringProperty("client", waiter.client());
+        json.writeStringProperty("mode", waiter.mode().label());
         JsonText.known(json, "waitedMs", waiter.waitedMs());
     }
 }

@@ -1,14 +1,13 @@
 package io.lockservice.server.http.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Content;
 import io.lockservice.api.Ledger;
 import io.lockservice.api.Stat;
 import io.lockservice.text.Utf8;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** The stats and contents of nodes as JSON. The methods that write add fields to the current object. */
 public final class NodeJson {
@@ -17,44 +16,44 @@ public final class NodeJson {
     private NodeJson() {}
 
     /** The fields of a stat. */
-    public static void stat(JsonGenerator json, Stat stat) throws IOException {
-        json.writeStringField("name", stat.name());
-        json.writeStringField("kind", stat.kind().label());
-        json.writeBooleanField("ephemeral", stat.ephemeral());
-        json.writeStringField("owner", stat.owner());
-        json.writeNumberField("instance", stat.instance());
-        json.writeNumberField("contentGeneration", stat.contentGeneration());
-        json.writeNumberField("lockGeneration", stat.lockGeneration());
-        json.writeNumberField("aclGeneration", stat.aclGeneration());
-        json.writeNumberField("childGeneration", stat.childGeneration());
-        json.writeStringField("checksum", HexFormat.of().toHexDigits(stat.checksum()));
-        json.writeNumberField("length", stat.length());
-        json.writeNumberField("childCount", stat.childCount());
-        json.writeNumberField("createdRevision", stat.createdRevision());
-        json.writeNumberField("modifiedRevision", stat.modifiedRevision());
+    public static void stat(JsonGenerator json, Stat stat) {
+        json.writeStringProperty("name", stat.name());
+        json.writeStringProperty("kind", stat.kind().label());
+        json.writeBooleanProperty("ephemeral", stat.ephemeral());
+        json.writeStringProperty("owner", stat.owner());
+        json.writeNumberProperty("instance", stat.instance());
+        json.writeNumberProperty("contentGeneration", stat.contentGeneration());
+        json.writeNumberProperty("lockGeneration", stat.lockGeneration());
+        json.writeNumberProperty("aclGeneration", stat.aclGeneration());
+        json.writeNumberProperty("childGeneration", stat.childGeneration());
+        json.writeStringProperty("checksum", HexFormat.of().toHexDigits(stat.checksum()));
+        json.writeNumberProperty("length", stat.length());
+        json.writeNumberProperty("childCount", stat.childCount());
+        json.writeNumberProperty("createdRevision", stat.createdRevision());
+        json.writeNumberProperty("modifiedRevision", stat.modifiedRevision());
         JsonText.time(json, "createdAt", stat.createdAt());
         JsonText.time(json, "modifiedAt", stat.modifiedAt());
-        json.writeStringField("modifiedBy", stat.modifiedBy());
+        json.writeStringProperty("modifiedBy", stat.modifiedBy());
         if (stat.ledger() != null) {
             ledger(json, stat.ledger());
         }
     }
 
-    private static void ledger(JsonGenerator json, Ledger ledger) throws IOException {
-        json.writeObjectFieldStart("ledger");
-        json.writeNumberField("contentRevision", ledger.contentRevision());
-        json.writeNumberField("childRevision", ledger.childRevision());
-        json.writeNumberField("contentWrites", ledger.contentWrites());
-        json.writeNumberField("attributeWrites", ledger.attributeWrites());
-        json.writeNumberField("childrenCreated", ledger.childrenCreated());
-        json.writeBooleanField("untilEmpty", ledger.untilEmpty());
+    private static void ledger(JsonGenerator json, Ledger ledger) {
+        json.writeObjectPropertyStart("ledger");
+        json.writeNumberProperty("contentRevision", ledger.contentRevision());
+        json.writeNumberProperty("childRevision", ledger.childRevision());
+        json.writeNumberProperty("contentWrites", ledger.contentWrites());
+        json.writeNumberProperty("attributeWrites", ledger.attributeWrites());
+        json.writeNumberProperty("childrenCreated", ledger.childrenCreated());
+        json.writeBooleanProperty("untilEmpty", ledger.untilEmpty());
         JsonText.texts(json, "attributes", ledger.attributes());
         json.writeEndObject();
     }
 
     /** The field {@code stat}, an object. */
-    public static void statField(JsonGenerator json, Stat stat) throws IOException {
-        json.writeObjectFieldStart("stat");
+    public static void statField(JsonGenerator json, Stat stat) {
+        json.writeObjectPropertyStart("stat");
         stat(json, stat);
         json.writeEndObject();
     }
@@ -73,16 +72,16 @@ public final class NodeJson {
     }
 
     /** Writes {@code content} if the bytes are UTF-8, otherwise {@code contentBase64}. Writes nothing for null. */
-    public static void content(JsonGenerator json, @Nullable Content content) throws IOException {
+    public static void content(JsonGenerator json, @Nullable Content content) {
         if (content == null) {
             return;
         }
         byte[] bytes = content.bytes();
         if (Utf8.isValid(bytes)) {
-            json.writeFieldName("content");
+            json.writeName("content");
             json.writeUTF8String(bytes, 0, bytes.length);
         } else {
-            json.writeBinaryField("contentBase64", bytes);
+            json.writeBinaryProperty("contentBase64", bytes);
         }
     }
 }

@@ -1,9 +1,7 @@
 package io.lockservice.server.http.request;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +9,7 @@ import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** The position of the next page in a list: the last key of the previous page, in base64url. Opaque to clients. */
 public final class Cursor {
@@ -55,9 +54,9 @@ public final class Cursor {
     }
 
     /** Writes the field {@code next}, unless {@code key} is null because the list ends here. */
-    public static void next(JsonGenerator json, @Nullable String key) throws IOException {
+    public static void next(JsonGenerator json, @Nullable String key) {
         if (key != null) {
-            json.writeStringField("next", encode(key));
+            json.writeStringProperty("next", encode(key));
         }
     }
 

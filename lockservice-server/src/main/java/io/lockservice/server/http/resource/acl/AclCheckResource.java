@@ -1,6 +1,5 @@
 package io.lockservice.server.http.resource.acl;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
@@ -12,10 +11,10 @@ import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.security.AclReport;
 import io.lockservice.server.security.Authenticator;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code /v1/acl-check}: tells operators what is open to whom, and turns on strict ACLs. */
 public record AclCheckResource(Authenticator callers, int replica, AnonymousCallers anonymous, ReplicaView view) {
@@ -45,25 +44,25 @@ public record AclCheckResource(Authenticator callers, int replica, AnonymousCall
         });
     }
 
-    private void report(JsonGenerator json, AclReport found) throws IOException {
-        json.writeBooleanField("identities", callers.acceptsCredentials());
-        json.writeBooleanField("strictAcls", found.hasStrictAcls());
-        json.writeBooleanField("closed", found.hasStrictAcls());
-        json.writeBooleanField("open", callers.areAnonymous());
+    private void report(JsonGenerator json, AclReport found) {
+        json.writeBooleanProperty("identities", callers.acceptsCredentials());
+        json.writeBooleanProperty("strictAcls", found.hasStrictAcls());
+        json.writeBooleanProperty("closed", found.hasStrictAcls());
+        json.writeBooleanProperty("open", callers.areAnonymous());
         JsonText.objects(json, "rules", found.rules(), AclRulesResource::acls);
         JsonText.objects(json, "nodes", found.nodes(), AclRulesResource::acls);
         JsonText.objects(json, "acls", found.acls(), (each, acl) -> {
-            each.writeStringField("name", acl.name());
+            each.writeStringProperty("name", acl.name());
             JsonText.texts(each, "principals", acl.principals());
         });
-        json.writeBooleanField("complete", found.isComplete());
-        json.writeNumberField("replica", replica);
+        json.writeBooleanProperty("complete", found.isComplete());
+        json.writeNumberProperty("replica", replica);
         JsonText.texts(json, "hashes", callers.hashes());
         JsonText.objects(json, "withoutProof", anonymous.seen(), (each, caller) -> {
-            each.writeStringField("address", caller.address());
-            each.writeStringField("userAgent", caller.userAgent());
-            each.writeNumberField("requests", caller.requests());
-            each.writeNumberField("agoMs", caller.agoMs());
+            each.writeStringProperty("address", caller.address());
+            each.writeStringProperty("userAgent", caller.userAgent());
+            each.writeNumberProperty("requests", caller.requests());
+            each.writeNumberProperty("agoMs", caller.agoMs());
         });
         List<AclReport.Warning> warnings = new ArrayList<>(found.warnings());
         String aboutAnonymous = anonymous.warning(replica);
@@ -71,8 +70,8 @@ public record AclCheckResource(Authenticator callers, int replica, AnonymousCall
             warnings.add(new AclReport.Warning("without-proof", aboutAnonymous));
         }
         JsonText.objects(json, "warnings", warnings, (each, warning) -> {
-            each.writeStringField("code", warning.code());
-            each.writeStringField("text", warning.text());
+            each.writeStringProperty("code", warning.code());
+            each.writeStringProperty("text", warning.text());
         });
     }
 }

@@ -1,6 +1,5 @@
 package io.lockservice.server.http.resource.acl;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
@@ -9,7 +8,7 @@ import io.lockservice.replica.Input;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.resource.Replies;
-import java.io.IOException;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code /v1/acl-rules}: lists, sets and removes the rules that give ACLs to names. */
 public final class AclRulesResource {
@@ -46,10 +45,10 @@ public final class AclRulesResource {
         Replies.command(exchange, new Request.RemoveAclRule(exchange.name()));
     }
 
-    static void acls(JsonGenerator json, NamedAcls acls) throws IOException {
-        json.writeStringField("name", acls.name().path());
-        json.writeStringField("read", acls.read());
-        json.writeStringField("write", acls.write());
-        json.writeStringField("change", acls.change());
+    static void acls(JsonGenerator json, NamedAcls acls) {
+        json.writeStringProperty("name", acls.name().path());
+        json.writeStringProperty("read", acls.read());
+        json.writeStringProperty("write", acls.write());
+        json.writeStringProperty("change", acls.change());
     }
 }

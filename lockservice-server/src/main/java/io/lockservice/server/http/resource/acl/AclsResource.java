@@ -1,6 +1,5 @@
 package io.lockservice.server.http.resource.acl;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
@@ -9,9 +8,9 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.Replies;
-import java.io.IOException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code /v1/acls}: shows and sets the names of a node's ACLs, and tells what a principal may do. */
 public final class AclsResource {
@@ -29,7 +28,7 @@ public final class AclsResource {
         if (principal != null) {
             Request.TestAcl test = new Request.TestAcl(name, principal, tried);
             Replies.read(exchange, test, maxStaleMs, Reply.Rights.class, (json, rights) -> {
-                json.writeStringField("principal", principal);
+                json.writeStringProperty("principal", principal);
                 right(json, "read", rights.read());
                 right(json, "write", rights.write());
                 right(json, "change", rights.change());
@@ -41,10 +40,10 @@ public final class AclsResource {
         }
     }
 
-    private static void right(JsonGenerator json, String name, Reply.Right right) throws IOException {
-        json.writeObjectFieldStart(name);
-        json.writeBooleanField("granted", right.granted());
-        json.writeStringField("acl", right.acl());
+    private static void right(JsonGenerator json, String name, Reply.Right right) {
+        json.writeObjectPropertyStart(name);
+        json.writeBooleanProperty("granted", right.granted());
+        json.writeStringProperty("acl", right.acl());
         json.writeEndObject();
     }
 
@@ -87,10 +86,10 @@ public final class AclsResource {
         throw refusal.apply("the name of an ACL is one component: its file is /ls/<cell>/acl/<name>");
     }
 
-    private static void names(JsonGenerator json, Reply.Acl acl) throws IOException {
-        json.writeStringField("read", acl.read());
-        json.writeStringField("write", acl.write());
-        json.writeStringField("change", acl.change());
-        json.writeNumberField("aclGeneration", acl.aclGeneration());
+    private static void names(JsonGenerator json, Reply.Acl acl) {
+        json.writeStringProperty("read", acl.read());
+        json.writeStringProperty("write", acl.write());
+        json.writeStringProperty("change", acl.change());
+        json.writeNumberProperty("aclGeneration", acl.aclGeneration());
     }
 }

@@ -21,9 +21,9 @@ public record WhoamiResource(ReplicaView replica) {
                 ? -1
                 : Math.max(0, caller.expiresAtMs() - System.currentTimeMillis());
         exchange.sendJson(200, json -> {
-            json.writeStringField("principal", caller.principal());
-            json.writeBooleanField("operator", caller.isOperator());
-            json.writeStringField("proof", caller.credentials().name().toLowerCase(Locale.ROOT));
+            json.writeStringProperty("principal", caller.principal());
+            json.writeBooleanProperty("operator", caller.isOperator());
+            json.writeStringProperty("proof", caller.credentials().name().toLowerCase(Locale.ROOT));
             JsonText.known(json, "remainingMs", leftMs);
             if (wantsEntryPoints) {
                 List<Name> names = replica.entryPoints(exchange.caller().principal());

@@ -1,6 +1,5 @@
 package io.lockservice.server.http.resource.cell;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
@@ -12,13 +11,13 @@ import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.security.Authenticator;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
-import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code /v1/cell}: the status of the cell and its replicas. {@code own} is the status of this replica, and {@code version} that of its program. */
 public record CellResource(
@@ -49,25 +48,25 @@ public record CellResource(
         });
     }
 
-    private void status(JsonGenerator json, Answer answer, Reply.CellState state) throws IOException {
-        json.writeStringField("cell", cell);
+    private void status(JsonGenerator json, Answer answer, Reply.CellState state) {
+        json.writeStringProperty("cell", cell);
         CellId id = own.get().cellId();
-        json.writeStringField("id", id.isKnown() ? id.toString() : null);
-        json.writeNumberField("epoch", answer.epoch());
-        json.writeNumberField("revision", answer.revision());
+        json.writeStringProperty("id", id.isKnown() ? id.toString() : null);
+        json.writeNumberProperty("epoch", answer.epoch());
+        json.writeNumberProperty("revision", answer.revision());
         leader(json, answer);
-        json.writeNumberField("replica", answer.replica());
-        json.writeStringField("version", version);
-        json.writeBooleanField("open", callers.areAnonymous());
-        json.writeBooleanField("identities", callers.acceptsCredentials());
+        json.writeNumberProperty("replica", answer.replica());
+        json.writeStringProperty("version", version);
+        json.writeBooleanProperty("open", callers.areAnonymous());
+        json.writeBooleanProperty("identities", callers.acceptsCredentials());
         Reply.CellLevel level = state.level();
         boolean strictAcls = level != null && level.closed();
-        json.writeBooleanField("strictAcls", strictAcls);
-        json.writeBooleanField("closed", strictAcls);
+        json.writeBooleanProperty("strictAcls", strictAcls);
+        json.writeBooleanProperty("closed", strictAcls);
         JsonText.known(json, "faultTolerance", state.faultTolerance());
         JsonText.known(json, "level", level == null ? -1 : level.level());
         JsonText.known(json, "oldestVersion", level == null ? -1 : level.oldestVersion());
-        json.writeStringField("heldBack", level == null ? null : nullIfEmpty(level.heldBack()));
+        json.writeStringProperty("heldBack", level == null ? null : nullIfEmpty(level.heldBack()));
         JsonText.Each<Reply.ReplicaState> member = (each, replica) -> {
             replica(each, replica, answer);
             version(each, replica.id(), level == null ? List.of() : level.members());
@@ -84,72 +83,71 @@ public record CellResource(
         if (!observers.isEmpty()) {
             JsonText.objects(json, "observers", observers, member);
         }
-        json.writeNumberField("sessions", state.sessions());
-        json.writeNumberField("nodes", state.nodes());
-        json.writeNumberField("locks", state.locks());
-        json.writeNumberField("uncheckedInstances", uncheckedInstances.getAsInt());
-        json.writeNumberField("maxBodyBytes", settings.get(Setting.HTTP_MAX_BODY_BYTES));
-        json.writeNumberField("maxContentBytes", settings.get(Setting.FILES_MAX_CONTENT_BYTES));
+        json.writeNumberProperty("sessions", state.sessions());
+        json.writeNumberProperty("nodes", state.nodes());
+        json.writeNumberProperty("locks", state.locks());
+        json.writeNumberProperty("uncheckedInstances", uncheckedInstances.getAsInt());
+        json.writeNumberProperty("maxBodyBytes", settings.get(Setting.HTTP_MAX_BODY_BYTES));
+        json.writeNumberProperty("maxContentBytes", settings.get(Setting.FILES_MAX_CONTENT_BYTES));
     }
 
-    static void leader(JsonGenerator json, Answer answer) throws IOException {
+    static void leader(JsonGenerator json, Answer answer) {
         JsonText.known(json, "leader", answer.leader() == 0 ? -1 : answer.leader());
     }
 
-    static void address(JsonGenerator json, Reply.ReplicaState replica) throws IOException {
-        json.writeNumberField("id", replica.id());
-        json.writeStringField("host", replica.host());
-        json.writeNumberField("http", replica.http());
+    static void address(JsonGenerator json, Reply.ReplicaState replica) {
+        json.writeNumberProperty("id", replica.id());
+        json.writeStringProperty("host", replica.host());
+        json.writeNumberProperty("http", replica.http());
     }
 
-    private void replica(JsonGenerator json, Reply.ReplicaState replica, Answer answer) throws IOException {
+    private void replica(JsonGenerator json, Reply.ReplicaState replica, Answer answer) {
         address(json, replica);
         // In the same format as in the file "identity" of the data directory.
-        json.writeStringField(
+        json.writeStringProperty(
                 "incarnation",
                 replica.incarnation() == 0 ? null : HexFormat.of().toHexDigits(replica.incarnation()));
-        json.writeStringField("role", replica.role());
+        json.writeStringProperty("role", replica.role());
         boolean isKnown = replica.reachable() || replica.lastHeardMs() >= 0;
         // Consensus follows only the leader's peers. Other replicas give only stale answers, and only to their own
         // clients.
         Link link = isKnown || answer.leader() == answer.replica() ? null : links.apply(replica.id());
         if (isKnown) {
-            json.writeBooleanField("reachable", replica.reachable());
+            json.writeBooleanProperty("reachable", replica.reachable());
         } else if (link != null && answer.leader() == 0) {
-            json.writeBooleanField("reachable", link.isUp() && link.heardMs() >= 0 && link.heardMs() < SILENT_MS);
+            json.writeBooleanProperty("reachable", link.isUp() && link.heardMs() >= 0 && link.heardMs() < SILENT_MS);
         } else {
             // Followers have nothing to tell each other, so their silence means nothing.
-            json.writeNullField("reachable");
+            json.writeNullProperty("reachable");
         }
         JsonText.known(json, "chosenSlot", replica.chosenSlot());
         JsonText.known(json, "appliedSlot", replica.appliedSlot());
         JsonText.known(json, "lagSlots", replica.lagSlots());
         JsonText.known(json, "lastHeardMs", link == null ? replica.lastHeardMs() : link.heardMs());
-        json.writeBooleanField("diskLow", replica.diskLow());
+        json.writeBooleanProperty("diskLow", replica.diskLow());
     }
 
-    private static void version(JsonGenerator json, int replica, List<Reply.MemberVersion> members) throws IOException {
+    private static void version(JsonGenerator json, int replica, List<Reply.MemberVersion> members) {
         Reply.MemberVersion member = members.stream()
                 .filter(each -> each.id() == replica)
                 .findFirst()
                 .orElse(new Reply.MemberVersion(replica, 0, ""));
         JsonText.known(json, "version", member.version() == 0 ? -1 : member.version());
-        json.writeStringField("refusal", nullIfEmpty(member.refusal()));
+        json.writeStringProperty("refusal", nullIfEmpty(member.refusal()));
     }
 
-    private static void health(JsonGenerator json, int replica, Answer answer, List<Reply.ReplicaHealth> all)
-            throws IOException {
+    private static void health(JsonGenerator json, int replica, Answer answer, List<Reply.ReplicaHealth> all) {
         Reply.ReplicaHealth health = all.stream()
                 .filter(each -> each.id() == replica)
                 .findFirst()
                 .orElse(new Reply.ReplicaHealth(replica, "", -1, List.of()));
-        json.writeStringField("problem", nullIfEmpty(health.problem()));
+        json.writeStringProperty("problem", nullIfEmpty(health.problem()));
         // The priority of another replica comes in the same report as its links.
         boolean hasReported = replica == answer.replica() || !health.links().isEmpty();
         JsonText.known(json, "priority", hasReported ? health.priority() : -1);
         JsonText.objects(json, "hears", health.links(), (each, link) -> {
-            each.writeNumberField("replica", link.from());
-            each.writeBooleanField("heard", link.isHeard());
+            each.writeNumberProperty("replica", link.from());
+            each.writeBooleanProperty("heard", link.isHeard());
             JsonText.known(each, "roundTripMs", link.roundTripMs());
         });
     }

@@ -80,11 +80,11 @@ public final class MemberList {
         List<Reply.ReplicaState> listed =
                 replicas.stream().filter(each -> !each.observes()).toList();
         exchange.sendJson(200, answer, json -> {
-            json.writeStringField("tag", tag(replicas));
+            json.writeStringProperty("tag", tag(replicas));
             CellResource.leader(json, answer);
             JsonText.objects(json, "replicas", listed, CellResource::address);
-            json.writeNumberField("observerCount", replicas.size() - listed.size());
-            json.writeBooleanField("observer", exchange.events().isObserver());
+            json.writeNumberProperty("observerCount", replicas.size() - listed.size());
+            json.writeBooleanProperty("observer", exchange.events().isObserver());
         });
     }
 

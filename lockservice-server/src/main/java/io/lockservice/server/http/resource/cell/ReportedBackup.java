@@ -52,8 +52,8 @@ final class ReportedBackup implements BackupReply {
     private void report(CheckpointProgress progress) {
         if (!out.isFull()) {
             out.write(line(json -> {
-                json.writeStringField("step", progress.step().label());
-                json.writeNumberField("percent", progress.percent());
+                json.writeStringProperty("step", progress.step().label());
+                json.writeNumberProperty("percent", progress.percent());
             }));
         }
     }
@@ -78,9 +78,9 @@ final class ReportedBackup implements BackupReply {
     private Future<Void> send(Stored stored, AsyncFile opened) {
         file = opened;
         out.write(line(json -> {
-            json.writeStringField("step", "sending");
-            json.writeNumberField("revision", stored.revision());
-            json.writeNumberField("bytes", stored.lengthBytes());
+            json.writeStringProperty("step", "sending");
+            json.writeNumberProperty("revision", stored.revision());
+            json.writeNumberProperty("bytes", stored.lengthBytes());
         }));
         Promise<Void> sent = Promise.promise();
         out.onDrain(() -> {

@@ -1,6 +1,5 @@
 package io.lockservice.server.http.resource.event;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Content;
 import io.lockservice.api.Reply;
@@ -13,12 +12,12 @@ import io.lockservice.server.http.json.EventJson;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
 import io.vertx.core.buffer.Buffer;
-import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** What one read of events gives to all polls that share it. The JSON is written for the first poll that needs it. Not thread-safe. */
 final class EventBatch {
@@ -98,21 +97,21 @@ final class EventBatch {
         return json;
     }
 
-    private void fields(JsonGenerator out) throws IOException {
+    private void fields(JsonGenerator out) {
         List<Event> events = page().events();
-        out.writeArrayFieldStart("events");
+        out.writeArrayPropertyStart("events");
         for (int i = 0; i < events.size(); i++) {
             out.writeStartObject();
             EventJson.fields(out, events.get(i));
             Content content = contents.get(i);
             if (content != null && content.length() > TEXT_BYTES) {
-                out.writeBinaryField("contentBase64", content.bytes());
+                out.writeBinaryProperty("contentBase64", content.bytes());
             } else {
                 NodeJson.content(out, content);
             }
             out.writeEndObject();
         }
         out.writeEndArray();
-        out.writeNumberField("revision", page().end().revision());
+        out.writeNumberProperty("revision", page().end().revision());
     }
 }

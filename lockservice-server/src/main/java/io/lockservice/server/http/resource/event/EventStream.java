@@ -91,7 +91,7 @@ final class EventStream {
         });
         EventPosition after = cursor.next().after();
         long revision = after == null ? page.end().revision() : after.revision();
-        Buffer ready = JsonText.object(json -> json.writeNumberField("revision", revision));
+        Buffer ready = JsonText.object(json -> json.writeNumberProperty("revision", revision));
         Buffer text = Buffer.buffer("event: ready\n");
         if (after == null) {
             // A client that loses the stream before the first event continues from here.

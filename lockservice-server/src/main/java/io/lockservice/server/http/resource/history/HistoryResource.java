@@ -1,6 +1,5 @@
 package io.lockservice.server.http.resource.history;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
@@ -12,9 +11,9 @@ import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.request.Cursor;
 import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.Replies;
-import java.io.IOException;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code /v1/history} lists and erases versions. {@code /v1/history-rules} says how many the cell keeps. */
 public final class HistoryResource {
@@ -32,15 +31,15 @@ public final class HistoryResource {
         Request.Read request = new Request.ListVersions(exchange.name(), deleted, limit, position(after));
         Replies.read(exchange, request, maxStaleMs, Reply.Versions.class, (json, page) -> {
             if (page.rule() == null) {
-                json.writeNullField("rule");
+                json.writeNullProperty("rule");
             } else {
-                json.writeObjectFieldStart("rule");
+                json.writeObjectPropertyStart("rule");
                 rule(json, page.rule());
                 json.writeEndObject();
             }
             JsonText.objects(json, "versions", page.versions(), HistoryResource::version);
             EventPosition next = page.next();
-            json.writeStringField(
+            json.writeStringProperty(
                     "next", next == null ? null : new Cursor.Pair(next.revision(), next.index()).encode());
         });
     }
@@ -53,17 +52,17 @@ public final class HistoryResource {
         return new EventPosition(pair.revision(), pair.number());
     }
 
-    private static void version(JsonGenerator json, FileVersion version) throws IOException {
-        json.writeStringField("name", version.name().path());
-        json.writeStringField("change", version.change().label());
-        json.writeStringField("kind", version.kind().label());
-        json.writeNumberField("revision", version.revision());
+    private static void version(JsonGenerator json, FileVersion version) {
+        json.writeStringProperty("name", version.name().path());
+        json.writeStringProperty("change", version.change().label());
+        json.writeStringProperty("kind", version.kind().label());
+        json.writeNumberProperty("revision", version.revision());
         JsonText.time(json, "time", version.timeMs());
-        json.writeStringField("principal", version.principal());
-        json.writeNumberField("length", version.length());
-        json.writeStringField("checksum", HexFormat.of().toHexDigits(version.checksum()));
-        json.writeBooleanField("current", version.isCurrent());
-        json.writeBooleanField("hasPrevious", version.hasPrevious());
+        json.writeStringProperty("principal", version.principal());
+        json.writeNumberProperty("length", version.length());
+        json.writeStringProperty("checksum", HexFormat.of().toHexDigits(version.checksum()));
+        json.writeBooleanProperty("current", version.isCurrent());
+        json.writeBooleanProperty("hasPrevious", version.hasPrevious());
     }
 
     public static void erase(Exchange exchange) {
@@ -97,9 +96,9 @@ public final class HistoryResource {
         Replies.command(exchange, new Request.RemoveHistoryRule(exchange.name()));
     }
 
-    private static void rule(JsonGenerator json, HistoryRule rule) throws IOException {
-        json.writeStringField("name", rule.name().path());
-        json.writeNumberField("versions", rule.versions());
-        json.writeNumberField("keepMs", rule.keepMs());
+    private static void rule(JsonGenerator json, HistoryRule rule) {
+        json.writeStringProperty("name", rule.name().path());
+        json.writeNumberProperty("versions", rule.versions());
+        json.writeNumberProperty("keepMs", rule.keepMs());
     }
 }

@@ -1,13 +1,12 @@
 package io.lockservice.server.http.resource.history;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Reply;
 import io.lockservice.api.history.RollbackStep;
 import io.lockservice.api.history.RollbackStep.Action;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * One entry in the reply to a rollback.
@@ -40,12 +39,12 @@ record RollbackChange(String name, Action action, NodeKind kind, long revision) 
         return action == step.action() && name.equals(step.name().path());
     }
 
-    void fields(JsonGenerator json) throws IOException {
-        json.writeStringField("name", name);
-        json.writeStringField("action", action.label());
-        json.writeStringField("kind", kind.label());
+    void fields(JsonGenerator json) {
+        json.writeStringProperty("name", name);
+        json.writeStringProperty("action", action.label());
+        json.writeStringProperty("kind", kind.label());
         if (revision > 0) {
-            json.writeNumberField("revision", revision);
+            json.writeNumberProperty("revision", revision);
         }
     }
 }

@@ -244,10 +244,10 @@ public final class RollbackResource {
             Cursor.@Nullable Pair next) {
         exchange.sendJson(200, answer, json -> {
             JsonText.objects(json, "changes", changes, (out, change) -> change.fields(out));
-            json.writeNumberField("count", count);
-            json.writeNumberField("transactions", transactions);
-            json.writeNumberField("revision", revision);
-            json.writeStringField("next", next == null ? null : next.encode());
+            json.writeNumberProperty("count", count);
+            json.writeNumberProperty("transactions", transactions);
+            json.writeNumberProperty("revision", revision);
+            json.writeStringProperty("next", next == null ? null : next.encode());
         });
     }
 }

@@ -1,6 +1,5 @@
 package io.lockservice.server.http.resource.lock;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Content;
 import io.lockservice.api.HandleId;
 import io.lockservice.api.HandleMode;
@@ -18,9 +17,9 @@ import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
 import io.lockservice.server.http.resource.RandomIds;
 import io.lockservice.server.http.resource.Replies;
-import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code /v1/handles}: opens and closes handles on nodes (Burrows, section 2.6). */
 public final class HandlesResource {
@@ -37,8 +36,8 @@ public final class HandlesResource {
                         "Location",
                         "/v1/handles/" + PercentText.encode(opened.handle().toString()));
                 exchange.sendJson(201, answer, json -> {
-                    json.writeStringField("handle", opened.handle().toString());
-                    json.writeBooleanField("created", opened.created());
+                    json.writeStringProperty("handle", opened.handle().toString());
+                    json.writeBooleanProperty("created", opened.created());
                     NodeJson.statField(json, opened.stat());
                 });
             });
@@ -82,10 +81,10 @@ public final class HandlesResource {
         Replies.command(exchange, new Request.CloseHandle(handle));
     }
 
-    static void handle(JsonGenerator json, Reply.HandleState handle) throws IOException {
-        json.writeStringField("handle", handle.handle().toString());
-        json.writeStringField("name", handle.name());
-        json.writeNumberField("instance", handle.instance());
+    static void handle(JsonGenerator json, Reply.HandleState handle) {
+        json.writeStringProperty("handle", handle.handle().toString());
+        json.writeStringProperty("name", handle.name());
+        json.writeNumberProperty("instance", handle.instance());
         JsonText.texts(
                 json, "modes", handle.modes().stream().map(HandleMode::label).toList());
         JsonText.texts(

@@ -97,11 +97,11 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
     private static void reply(Exchange exchange, Answer answer, LeasedWrite.@Nullable Lease lease) {
         if (answer.reply() instanceof Reply.Queued queued) {
             exchange.sendJson(202, answer, json -> {
-                json.writeBooleanField("queued", true);
-                json.writeNumberField("position", queued.position());
+                json.writeBooleanProperty("queued", true);
+                json.writeNumberProperty("position", queued.position());
                 if (lease != null) {
-                    json.writeStringField("session", lease.session());
-                    json.writeStringField("release", SessionsResource.path(lease.session()));
+                    json.writeStringProperty("session", lease.session());
+                    json.writeStringProperty("release", SessionsResource.path(lease.session()));
                 }
             });
             return;
@@ -113,10 +113,10 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
         }
         exchange.sendJson(200, answer, json -> {
             LockJson.granted(json, new Reply.Granted(granted.grant(), lease.remainingMs(), granted.trace()));
-            json.writeNumberField("leaseMs", lease.leaseMs());
-            json.writeNumberField("waitedMs", lease.waitedMs());
-            json.writeStringField("renew", SessionsResource.path(lease.session()) + "/keepalive");
-            json.writeStringField("release", SessionsResource.path(lease.session()));
+            json.writeNumberProperty("leaseMs", lease.leaseMs());
+            json.writeNumberProperty("waitedMs", lease.waitedMs());
+            json.writeStringProperty("renew", SessionsResource.path(lease.session()) + "/keepalive");
+            json.writeStringProperty("release", SessionsResource.path(lease.session()));
         });
     }
 
@@ -169,7 +169,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
                 exchange,
                 new Request.Release(name),
                 Reply.Released.class,
-                (json, released) -> json.writeBooleanField(released.withdrawn() ? "withdrawn" : "released", true));
+                (json, released) -> json.writeBooleanProperty(released.withdrawn() ? "withdrawn" : "released", true));
     }
 
     /** Replies with the holders and waiters of one lock. */

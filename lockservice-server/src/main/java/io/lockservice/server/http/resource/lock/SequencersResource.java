@@ -1,11 +1,10 @@
 package io.lockservice.server.http.resource.lock;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.resource.Replies;
-import java.io.IOException;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code /v1/sequencers/check}: checks whether a sequencer is valid. */
 public final class SequencersResource {
@@ -27,15 +26,15 @@ public final class SequencersResource {
         });
     }
 
-    private static void state(JsonGenerator json, Reply.SequencerState state) throws IOException {
-        json.writeBooleanField("valid", state.reason() == null);
+    private static void state(JsonGenerator json, Reply.SequencerState state) {
+        json.writeBooleanProperty("valid", state.reason() == null);
         if (state.reason() != null) {
-            json.writeStringField("reason", state.reason().label());
+            json.writeStringProperty("reason", state.reason().label());
             return;
         }
-        json.writeStringField("name", state.sequencer().name());
-        json.writeStringField("mode", state.sequencer().mode().label());
-        json.writeNumberField("token", state.sequencer().token());
-        json.writeNumberField("lockGeneration", state.sequencer().lockGeneration());
+        json.writeStringProperty("name", state.sequencer().name());
+        json.writeStringProperty("mode", state.sequencer().mode().label());
+        json.writeNumberProperty("token", state.sequencer().token());
+        json.writeNumberProperty("lockGeneration", state.sequencer().lockGeneration());
     }
 }

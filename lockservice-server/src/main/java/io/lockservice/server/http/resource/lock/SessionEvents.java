@@ -1,8 +1,5 @@
 package io.lockservice.server.http.resource.lock;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.io.SerializedString;
 import io.lockservice.api.Content;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
@@ -11,11 +8,13 @@ import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.json.EventJson;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
-import java.io.IOException;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.io.SerializedString;
 
 /**
  * Writes the events of sessions as JSON. The event of a write includes the new content if the file is small, because most watchers
@@ -55,12 +54,12 @@ final class SessionEvents {
     }
 
     /** Adds the field {@code events} for a reply to {@code principal}. */
-    void write(JsonGenerator json, List<SessionEvent> events, String principal) throws IOException {
+    void write(JsonGenerator json, List<SessionEvent> events, String principal) {
         bytesLeft = MAX_CONTENT_BYTES;
         JsonText.objects(json, "events", events, (out, event) -> fields(out, event, principal));
     }
 
-    private void fields(JsonGenerator json, SessionEvent event, String principal) throws IOException {
+    private void fields(JsonGenerator json, SessionEvent event, String principal) {
         if (!(event.notice() instanceof SessionEvent.Happened happened)) {
             EventJson.ofSession(json, event);
             return;
@@ -71,7 +70,7 @@ final class SessionEvents {
             bytesLeft -= content.length();
             charsInPeriod += fields.charLength();
         }
-        json.writeNumberField("seq", event.seq());
+        json.writeNumberProperty("seq", event.seq());
         json.writeRaw(fields);
     }
 

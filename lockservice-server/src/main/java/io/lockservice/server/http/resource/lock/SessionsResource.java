@@ -1,6 +1,5 @@
 package io.lockservice.server.http.resource.lock;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Answer;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
@@ -18,12 +17,12 @@ import io.lockservice.server.http.resource.LeasedWrite;
 import io.lockservice.server.http.resource.RandomIds;
 import io.lockservice.server.http.resource.Replies;
 import io.lockservice.text.Characters;
-import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code /v1/sessions}: opens, keeps alive, shows and closes sessions. */
 public final class SessionsResource {
@@ -80,12 +79,12 @@ public final class SessionsResource {
     private void opened(Exchange exchange, Answer answer, Reply.SessionOpened opened) {
         exchange.header("Location", path(opened.session()));
         exchange.sendJson(201, answer, json -> {
-            json.writeStringField("session", opened.session());
-            json.writeStringField("client", opened.client());
-            json.writeNumberField("leaseMs", opened.leaseMs());
+            json.writeStringProperty("session", opened.session());
+            json.writeStringProperty("client", opened.client());
+            json.writeNumberProperty("leaseMs", opened.leaseMs());
             JsonText.known(json, "remainingMs", opened.remainingMs());
-            json.writeNumberField("epoch", answer.epoch());
-            json.writeStringField("cell", cell);
+            json.writeNumberProperty("epoch", answer.epoch());
+            json.writeStringProperty("cell", cell);
             leader(json, answer.leader(), exchange.events().isObserver());
         });
     }
@@ -95,14 +94,14 @@ public final class SessionsResource {
     }
 
     /** An observer gives no URL, because its clients would go there. */
-    private void leader(JsonGenerator json, int leader, boolean isObserver) throws IOException {
+    private void leader(JsonGenerator json, int leader, boolean isObserver) {
         if (leader == 0) {
-            json.writeNullField("leader");
+            json.writeNullProperty("leader");
             return;
         }
-        json.writeObjectFieldStart("leader");
-        json.writeNumberField("replica", leader);
-        json.writeStringField("url", isObserver ? null : urls.apply(leader).orElse(null));
+        json.writeObjectPropertyStart("leader");
+        json.writeNumberProperty("replica", leader);
+        json.writeStringProperty("url", isObserver ? null : urls.apply(leader).orElse(null));
         json.writeEndObject();
     }
 
@@ -116,12 +115,12 @@ public final class SessionsResource {
                     new Request.KeepAlive(session, waitMs, ack),
                     Reply.KeptAlive.class,
                     (answer, kept) -> exchange.sendJson(200, answer, json -> {
-                        json.writeNumberField("leaseMs", kept.leaseMs());
-                        json.writeNumberField("remainingMs", kept.remainingMs());
+                        json.writeNumberProperty("leaseMs", kept.leaseMs());
+                        json.writeNumberProperty("remainingMs", kept.remainingMs());
                         if (kept.waitedMs() >= 0) {
-                            json.writeNumberField("waitedMs", kept.waitedMs());
+                            json.writeNumberProperty("waitedMs", kept.waitedMs());
                         }
-                        json.writeNumberField("epoch", answer.epoch());
+                        json.writeNumberProperty("epoch", answer.epoch());
                         events.write(json, kept.events(), exchange.caller().principal());
                     }));
         });
@@ -151,7 +150,7 @@ public final class SessionsResource {
         }
     }
 
-    private static void detail(JsonGenerator json, Reply.SessionDetail detail) throws IOException {
+    private static void detail(JsonGenerator json, Reply.SessionDetail detail) {
         summary(json, detail.session());
         Reply.Part part = detail.part();
         LockJson.count(json, "lockCount", detail.locks(), part, 0);
@@ -183,14 +182,14 @@ public final class SessionsResource {
         Replies.command(exchange, new Request.CloseSession(session(exchange), afterMs));
     }
 
-    private static void summary(JsonGenerator json, Reply.SessionSummary session) throws IOException {
-        json.writeStringField("session", session.session());
-        json.writeStringField("client", session.client());
-        json.writeStringField("principal", session.principal());
+    private static void summary(JsonGenerator json, Reply.SessionSummary session) {
+        json.writeStringProperty("session", session.session());
+        json.writeStringProperty("client", session.client());
+        json.writeStringProperty("principal", session.principal());
         SessionOrigin origin = SessionOrigin.in(session.metadata());
-        json.writeStringField("host", origin.host());
-        json.writeStringField("address", origin.address());
-        json.writeNumberField("leaseMs", session.leaseMs());
+        json.writeStringProperty("host", origin.host());
+        json.writeStringProperty("address", origin.address());
+        json.writeNumberProperty("leaseMs", session.leaseMs());
         JsonText.known(json, "remainingMs", session.remainingMs());
         JsonText.texts(json, "metadata", SessionOrigin.sent(session.metadata()));
     }

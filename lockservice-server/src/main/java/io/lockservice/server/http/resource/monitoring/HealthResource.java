@@ -12,7 +12,7 @@ public record HealthResource(ReplicaView replica) {
 
     /** This runs on the replica's event loop, so any reply shows that the replica is alive. */
     public void live(Exchange exchange) {
-        exchange.sendJson(200, json -> json.writeBooleanField("live", true));
+        exchange.sendJson(200, json -> json.writeBooleanProperty("live", true));
     }
 
     public void ready(Exchange exchange) {
@@ -22,14 +22,15 @@ public record HealthResource(ReplicaView replica) {
             exchange.header("Retry-After", "1");
         }
         exchange.sendJson(isReady ? 200 : 503, json -> {
-            json.writeBooleanField("ready", isReady);
+            json.writeBooleanProperty("ready", isReady);
             if (!isReady) {
-                json.writeStringField("reason", status.ready() ? "this replica is stopping" : status.notReadyReason());
+                json.writeStringProperty(
+                        "reason", status.ready() ? "this replica is stopping" : status.notReadyReason());
             }
-            json.writeStringField("role", status.role());
+            json.writeStringProperty("role", status.role());
             String warning = replica.warning();
             if (!warning.isEmpty()) {
-                json.writeStringField("warning", warning);
+                json.writeStringProperty("warning", warning);
             }
         });
     }

@@ -79,10 +79,10 @@ public final class MayStopResource {
             exchange.header("Retry-After", "1");
         }
         exchange.sendJson(risk.isEmpty() ? 200 : 503, json -> {
-            json.writeNumberField("replica", replica);
-            json.writeBooleanField("mayStop", risk.isEmpty());
+            json.writeNumberProperty("replica", replica);
+            json.writeBooleanProperty("mayStop", risk.isEmpty());
             if (!risk.isEmpty()) {
-                json.writeStringField("reason", risk);
+                json.writeStringProperty("reason", risk);
             }
         });
     }

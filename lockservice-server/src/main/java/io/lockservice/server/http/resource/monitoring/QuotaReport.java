@@ -1,11 +1,9 @@
 package io.lockservice.server.http.resource.monitoring;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Reply.Use;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.server.http.json.JsonText;
-import java.io.IOException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -14,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import tools.jackson.core.JsonGenerator;
 
 /** Gathers the largest users of each quota, and writes them as JSON. Not thread-safe. */
 final class QuotaReport {
@@ -58,20 +57,20 @@ final class QuotaReport {
         principals.addAll(names);
     }
 
-    void write(JsonGenerator json, List<Quota> quotas) throws IOException {
+    void write(JsonGenerator json, List<Quota> quotas) {
         Map<String, String> names = new HashMap<>();
         principals.forEach(name -> names.put(SessionOwner.endFor(name), name));
         JsonText.objects(json, "quotas", quotas, (each, quota) -> {
-            each.writeStringField("quota", quota.name());
-            each.writeStringField("scope", quota.isOfReplica() ? "replica" : "cell");
-            each.writeNumberField("limit", quota.limit());
+            each.writeStringProperty("quota", quota.name());
+            each.writeStringProperty("scope", quota.isOfReplica() ? "replica" : "cell");
+            each.writeNumberProperty("limit", quota.limit());
             JsonText.known(each, "used", totals.getOrDefault(quota.name(), -1L));
             List<Use> largest = List.copyOf(users.getOrDefault(quota.name(), new TreeSet<>(LARGEST_FIRST)));
             JsonText.objects(each, "users", largest, (user, use) -> {
                 String name = use.kind().equals(Use.OWNER) ? names.get(use.name()) : null;
-                user.writeStringField("kind", name == null ? use.kind() : Use.PRINCIPAL);
-                user.writeStringField("name", name == null ? use.name() : name);
-                user.writeNumberField("used", use.used());
+                user.writeStringProperty("kind", name == null ? use.kind() : Use.PRINCIPAL);
+                user.writeStringProperty("name", name == null ? use.name() : name);
+                user.writeNumberProperty("used", use.used());
             });
         });
     }

@@ -58,8 +58,8 @@ public final class QuotasResource {
             report.know(principal == null ? admission.principals() : List.of(principal));
             report.know(admission.authenticator().withTokens());
             exchange.sendJson(200, answer, json -> {
-                json.writeNumberField("replica", replicaId);
-                json.writeStringField("principal", principal);
+                json.writeNumberProperty("replica", replicaId);
+                json.writeStringProperty("principal", principal);
                 report.write(json, quotas());
             });
         });

@@ -1,11 +1,10 @@
 package io.lockservice.server.http.resource.monitoring;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
-import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code GET /v1/cell/history}: requests and latency of the last hour, as this replica has counted them. */
 public record RequestStatsResource(int replica, Supplier<List<Sample>> samples) {
@@ -31,25 +30,25 @@ public record RequestStatsResource(int replica, Supplier<List<Sample>> samples) 
 
     public void show(Exchange exchange) {
         exchange.sendJson(200, json -> {
-            json.writeNumberField("replica", replica);
-            json.writeNumberField("intervalMs", INTERVAL_MS);
+            json.writeNumberProperty("replica", replica);
+            json.writeNumberProperty("intervalMs", INTERVAL_MS);
             JsonText.objects(json, "samples", samples.get(), RequestStatsResource::sample);
         });
     }
 
-    private static void sample(JsonGenerator json, Sample sample) throws IOException {
-        json.writeNumberField("at", sample.atMs());
-        json.writeNumberField("requests", sample.requests());
-        json.writeNumberField("failed", sample.failed());
+    private static void sample(JsonGenerator json, Sample sample) {
+        json.writeNumberProperty("at", sample.atMs());
+        json.writeNumberProperty("requests", sample.requests());
+        json.writeNumberProperty("failed", sample.failed());
         milliseconds(json, "p50Ms", sample.p50Ms());
         milliseconds(json, "p99Ms", sample.p99Ms());
     }
 
-    private static void milliseconds(JsonGenerator json, String field, double value) throws IOException {
+    private static void milliseconds(JsonGenerator json, String field, double value) {
         if (Double.isNaN(value)) {
-            json.writeNullField(field);
+            json.writeNullProperty(field);
         } else {
-            json.writeNumberField(field, Math.round(value * STEPS_PER_MS) / STEPS_PER_MS);
+            json.writeNumberProperty(field, Math.round(value * STEPS_PER_MS) / STEPS_PER_MS);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.lockservice.server.http.resource.node;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Name;
 import io.lockservice.api.NodeKind;
@@ -13,8 +12,8 @@ import io.lockservice.server.http.json.NodeJson;
 import io.lockservice.server.http.request.Cursor;
 import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.Replies;
-import java.io.IOException;
 import java.util.Objects;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code /v1/nodes}: shows nodes, their children and whole trees, makes directories and deletes nodes. */
 public final class NodesResource {
@@ -64,14 +63,14 @@ public final class NodesResource {
         Replies.read(exchange, request, maxStaleMs, Reply.Descendants.class, (json, page) -> {
             NodeJson.statField(json, page.stat());
             JsonText.objects(json, "descendants", page.descendants(), NodesResource::descendant);
-            json.writeStringField("next", page.next() == null ? null : Cursor.encode(page.next()));
+            json.writeStringProperty("next", page.next() == null ? null : Cursor.encode(page.next()));
         });
     }
 
-    private static void descendant(JsonGenerator json, Reply.Descendant node) throws IOException {
+    private static void descendant(JsonGenerator json, Reply.Descendant node) {
         NodeJson.stat(json, node.stat());
         if (!node.readable()) {
-            json.writeBooleanField("readable", false);
+            json.writeBooleanProperty("readable", false);
         }
         NodeJson.content(json, node.content());
     }

@@ -67,8 +67,8 @@ public record Drains(ServiceView view) {
                     new Request.WriteFile(mark, left.toContent(), Condition.NONE, false, false),
                     Reply.Written.class,
                     (json, written) -> {
-                        json.writeBooleanField("drained", true);
-                        json.writeStringField("reason", left.reason());
+                        json.writeBooleanProperty("drained", true);
+                        json.writeStringProperty("reason", left.reason());
                     });
         });
     }

@@ -1,17 +1,16 @@
 package io.lockservice.server.http.resource.service;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Name;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceInstance;
 import io.lockservice.text.HostPort;
-import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import tools.jackson.core.JsonGenerator;
 
 /** Writes instances as the target groups of Prometheus's {@code http_sd_configs}. */
 final class PrometheusTargets {
@@ -21,7 +20,7 @@ final class PrometheusTargets {
     private PrometheusTargets() {}
 
     /** Writes a reply from the JSON of {@link #group}. */
-    static void write(JsonGenerator json, Map<Name, List<String>> services) throws IOException {
+    static void write(JsonGenerator json, Map<Name, List<String>> services) {
         json.writeStartArray();
         for (List<String> groups : services.values()) {
             for (String group : groups) {

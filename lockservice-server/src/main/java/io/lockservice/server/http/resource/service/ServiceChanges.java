@@ -1,15 +1,14 @@
 package io.lockservice.server.http.resource.service;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Name;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceView;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * What a watcher must change in its cache entry for a service.
@@ -40,10 +39,10 @@ record ServiceChanges(ServiceFilter filter, List<Registered> changed, List<Strin
         return changed.isEmpty() && removed.isEmpty();
     }
 
-    void writeFields(JsonGenerator json, Name service, long revision) throws IOException {
-        json.writeStringField("service", service.leaf());
+    void writeFields(JsonGenerator json, Name service, long revision) {
+        json.writeStringProperty("service", service.leaf());
         ServiceJson.instances(json, "changed", changed, filter);
         JsonText.texts(json, "removed", removed);
-        json.writeNumberField("revision", revision);
+        json.writeNumberProperty("revision", revision);
     }
 }

@@ -1,6 +1,5 @@
 package io.lockservice.server.http.resource.service;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
@@ -15,7 +14,6 @@ import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceInstance;
 import io.lockservice.server.registry.Status;
 import io.lockservice.text.HostAddress;
-import java.io.IOException;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /** Services and their instances as JSON. */
 final class ServiceJson {
@@ -161,27 +160,24 @@ final class ServiceJson {
     }
 
     static void service(
-            JsonGenerator json, Name name, Iterable<Registered> instances, ServiceFilter filter, long revision)
-            throws IOException {
+            JsonGenerator json, Name name, Iterable<Registered> instances, ServiceFilter filter, long revision) {
         withoutRevision(json, name, instances, filter);
-        json.writeNumberField("revision", revision);
+        json.writeNumberProperty("revision", revision);
     }
 
     /** Writes the fields of a service except the last, its revision. */
-    static void withoutRevision(JsonGenerator json, Name name, Iterable<Registered> instances, ServiceFilter filter)
-            throws IOException {
-        json.writeStringField("service", name.leaf());
+    static void withoutRevision(JsonGenerator json, Name name, Iterable<Registered> instances, ServiceFilter filter) {
+        json.writeStringProperty("service", name.leaf());
         instances(json, "instances", instances, filter);
     }
 
     /** Callers that only want to send traffic get no verdicts, so that their replies stay short. */
-    static void instances(JsonGenerator json, String field, Iterable<Registered> instances, ServiceFilter filter)
-            throws IOException {
+    static void instances(JsonGenerator json, String field, Iterable<Registered> instances, ServiceFilter filter) {
         if (filter.status() != Status.UP) {
             JsonText.objects(json, field, instances, VerdictJson::instance);
             return;
         }
-        json.writeArrayFieldStart(field);
+        json.writeArrayPropertyStart(field);
         for (Registered each : instances) {
             json.writeRawValue(each.json());
         }

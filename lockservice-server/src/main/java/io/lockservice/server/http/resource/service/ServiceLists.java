@@ -77,16 +77,16 @@ public final class ServiceLists {
             Exchange exchange, Answer answer, ServiceView view, List<Map.Entry<Name, Listing>> found, int limit) {
         exchange.sendJson(200, answer, json -> {
             JsonText.objects(json, "services", found.subList(0, Math.min(limit, found.size())), (each, service) -> {
-                each.writeStringField("name", service.getKey().leaf());
-                each.writeNumberField("instanceCount", service.getValue().count(Status.UP));
+                each.writeStringProperty("name", service.getKey().leaf());
+                each.writeNumberProperty("instanceCount", service.getValue().count(Status.UP));
                 for (Status status : Status.values()) {
-                    each.writeNumberField(status.label(), service.getValue().count(status));
+                    each.writeNumberProperty(status.label(), service.getValue().count(status));
                 }
                 if (view.isRetired(service.getKey())) {
-                    each.writeBooleanField("retired", true);
+                    each.writeBooleanProperty("retired", true);
                 }
             });
-            json.writeNumberField("revision", answer.revision());
+            json.writeNumberProperty("revision", answer.revision());
             Cursor.next(
                     json, found.size() > limit ? found.get(limit - 1).getKey().leaf() : null);
         });
@@ -98,12 +98,12 @@ public final class ServiceLists {
         ServiceJson.checkSize(found.values().stream().flatMap(List::stream).toList());
         CellIncarnations.name(exchange, ((Reply.CellState) answer.reply()).replicas());
         exchange.sendJson(200, answer, json -> {
-            json.writeObjectFieldStart("services");
+            json.writeObjectPropertyStart("services");
             for (Map.Entry<Name, List<Registered>> each : found.entrySet()) {
                 ServiceJson.instances(json, each.getKey().leaf(), each.getValue(), filter);
             }
             json.writeEndObject();
-            json.writeNumberField("revision", answer.revision());
+            json.writeNumberProperty("revision", answer.revision());
         });
     }
 }

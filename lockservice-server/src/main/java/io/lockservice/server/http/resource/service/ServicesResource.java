@@ -102,17 +102,17 @@ public final class ServicesResource {
                                     ? files.checkHeaders()
                                     : null;
                             exchange.sendJson(200, answer, json -> {
-                                json.writeStringField("service", service.leaf());
-                                json.writeStringField("id", name.leaf());
+                                json.writeStringProperty("service", service.leaf());
+                                json.writeStringProperty("id", name.leaf());
                                 VerdictJson.optional(json, "instance", files.shown(name.leaf()), VerdictJson::instance);
                                 VerdictJson.optional(json, "drain", files.drain(), VerdictJson::drain);
                                 if (headers == null || headers.isEmpty()) {
-                                    json.writeNullField("headers");
+                                    json.writeNullProperty("headers");
                                 } else {
                                     JsonText.texts(json, "headers", headers);
                                 }
                                 JsonText.objects(json, "changes", view.history(name), VerdictJson::change);
-                                json.writeNumberField("revision", answer.revision());
+                                json.writeNumberProperty("revision", answer.revision());
                             });
                         });
     }
@@ -144,11 +144,11 @@ public final class ServicesResource {
                 SortedMap<String, Drain> absent = view.absentDrains(name, principal);
                 JsonText.texts(json, "absentDrains", absent.keySet());
                 JsonText.objects(json, "drains", absent.entrySet(), (to, each) -> {
-                    to.writeStringField("id", each.getKey());
+                    to.writeStringProperty("id", each.getKey());
                     VerdictJson.drain(to, each.getValue());
                 });
-                json.writeBooleanField("exists", view.exists(name));
-                json.writeBooleanField("retired", view.isRetired(name));
+                json.writeBooleanProperty("exists", view.exists(name));
+                json.writeBooleanProperty("retired", view.isRetired(name));
                 JsonText.objects(json, "departures", view.departures(name, principal), VerdictJson::departure);
                 JsonText.time(json, "departuresSince", view.departuresSinceMs(name));
             }

@@ -1,6 +1,5 @@
 package io.lockservice.server.http.resource.service;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Name;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.resource.Replies;
@@ -8,12 +7,12 @@ import io.lockservice.server.registry.DnsLabel;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.text.HostAddress;
 import io.lockservice.text.HostPort;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * Writes services as the configuration that Traefik's HTTP provider reads. Instances cannot add rules to it, so no service can take the
@@ -37,16 +36,16 @@ record TraefikConfiguration(@Nullable String domain) {
     }
 
     /** Writes a reply from the JSON of {@link #servers}. Traefik refuses an empty object or list, so those are left out. */
-    void write(JsonGenerator json, Map<Name, List<String>> services) throws IOException {
+    void write(JsonGenerator json, Map<Name, List<String>> services) {
         Map<String, List<String>> byLabel = new TreeMap<>();
         services.forEach((name, servers) -> byLabel.put(DnsLabel.exact(name.leaf()), servers));
         json.writeStartObject();
         if (!byLabel.isEmpty()) {
-            json.writeObjectFieldStart("http");
+            json.writeObjectPropertyStart("http");
             routers(json, byLabel.keySet());
-            json.writeObjectFieldStart("services");
+            json.writeObjectPropertyStart("services");
             for (Map.Entry<String, List<String>> each : byLabel.entrySet()) {
-                json.writeObjectFieldStart(each.getKey());
+                json.writeObjectPropertyStart(each.getKey());
                 loadBalancer(json, each.getValue());
                 json.writeEndObject();
             }
@@ -56,25 +55,25 @@ record TraefikConfiguration(@Nullable String domain) {
         json.writeEndObject();
     }
 
-    private void routers(JsonGenerator json, Iterable<String> labels) throws IOException {
+    private void routers(JsonGenerator json, Iterable<String> labels) {
         if (domain == null) {
             return;
         }
-        json.writeObjectFieldStart("routers");
+        json.writeObjectPropertyStart("routers");
         for (String label : labels) {
-            json.writeObjectFieldStart(label);
-            json.writeStringField("rule", "Host(`" + label + "." + domain + "`)");
-            json.writeStringField("service", label);
+            json.writeObjectPropertyStart(label);
+            json.writeStringProperty("rule", "Host(`" + label + "." + domain + "`)");
+            json.writeStringProperty("service", label);
             json.writeEndObject();
         }
         json.writeEndObject();
     }
 
-    private static void loadBalancer(JsonGenerator json, List<String> servers) throws IOException {
-        json.writeObjectFieldStart("loadBalancer");
-        json.writeBooleanField("passHostHeader", true);
+    private static void loadBalancer(JsonGenerator json, List<String> servers) {
+        json.writeObjectPropertyStart("loadBalancer");
+        json.writeBooleanProperty("passHostHeader", true);
         if (!servers.isEmpty()) {
-            json.writeArrayFieldStart("servers");
+            json.writeArrayPropertyStart("servers");
             for (String server : servers) {
                 json.writeRawValue(server);
             }
@@ -92,9 +91,9 @@ record TraefikConfiguration(@Nullable String domain) {
                 > 1;
         return instances.stream().map(Registered::instance).map(instance -> json -> {
             boolean isTls = Boolean.parseBoolean(instance.metadata().get("secure"));
-            json.writeStringField("url", HostPort.url(isTls, instance.address(), instance.port()));
+            json.writeStringProperty("url", HostPort.url(isTls, instance.address(), instance.port()));
             if (isWeighted) {
-                json.writeNumberField("weight", instance.weight());
+                json.writeNumberProperty("weight", instance.weight());
             }
         });
     }

@@ -21,7 +21,7 @@ final class FairReplyTest {
     private void add(String creator, Name service, int instances) {
         JsonText.Writing instance = json -> {
             encoded++;
-            json.writeNumberField("n", 100);
+            json.writeNumberProperty("n", 100);
         };
         reply.add(
                 creator,
