@@ -21,6 +21,12 @@ final class Printed implements AutoCloseable {
             public void println(@Nullable String line) {
                 lines.add(String.valueOf(line));
             }
+
+            /** {@code IO.println} calls this overload. */
+            @Override
+            public void println(@Nullable Object line) {
+                lines.add(String.valueOf(line));
+            }
         });
     }
 
