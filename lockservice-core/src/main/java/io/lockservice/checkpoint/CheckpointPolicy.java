@@ -148,7 +148,7 @@ public final class CheckpointPolicy {
         kept.add(name);
         kept.sort(Comparator.comparingLong(CheckpointName::slot));
         kept.subList(0, Math.max(0, kept.size() - count)).clear();
-        takenSlot = kept.get(kept.size() - 1).slot();
+        takenSlot = kept.getLast().slot();
     }
 
     private double share() {
@@ -377,7 +377,7 @@ public final class CheckpointPolicy {
 
     /** The newest checkpoint, or null if there is none. */
     public @Nullable CheckpointName newest() {
-        return kept.isEmpty() ? null : kept.get(kept.size() - 1);
+        return kept.isEmpty() ? null : kept.getLast();
     }
 
     /**
@@ -385,6 +385,8 @@ public final class CheckpointPolicy {
      * because a restart uses that one if the newest is damaged.
      */
     public long droppableSlot() {
-        return kept.size() - (earlySlot == 0 ? 0 : 1) < KEPT ? 0 : kept.get(0).slot();
+        return kept.size() - (earlySlot == 0 ? 0 : 1) < KEPT
+                ? 0
+                : kept.getFirst().slot();
     }
 }

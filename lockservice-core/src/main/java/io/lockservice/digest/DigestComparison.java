@@ -81,7 +81,7 @@ public final class DigestComparison {
     }
 
     private Tally tally(long slot) {
-        Tally tally = tallies.computeIfAbsent(slot, added -> new Tally());
+        Tally tally = tallies.computeIfAbsent(slot, _ -> new Tally());
         trim(tallies);
         return tally;
     }

@@ -233,7 +233,7 @@ public final class Gateway {
         // Under load, the limiter replaces a long-polling keep-alive with a copy that is answered immediately. The wait
         // time of the original request then no longer applies.
         long waitMs = place.call().request() == request && !footprint.isTransaction()
-                ? footprint.operations().get(0).waitMs()
+                ? footprint.operations().getFirst().waitMs()
                 : 0;
         long waitEndsAtNanos = sinceNanos + waitMs * 1_000_000;
         OpenCall call = new OpenCall(callId, place, waitEndsAtNanos, waitEndsAtNanos + timeoutMs * 1_000_000);

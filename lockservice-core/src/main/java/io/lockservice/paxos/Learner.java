@@ -444,6 +444,6 @@ public final class Learner {
     private int peerAfter(int peer) {
         List<Integer> sources = sources();
         Check.that(!sources.isEmpty(), "a replica alone has nobody to learn from");
-        return sources.stream().filter(id -> id > peer).findFirst().orElse(sources.get(0));
+        return sources.stream().filter(id -> id > peer).findFirst().orElse(sources.getFirst());
     }
 }

@@ -33,7 +33,7 @@ final class LogSender {
         this.chunkBytes = settings.getInt(PAXOS_CHUNK_BYTES);
         this.retryNanos = settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000;
         // The bus drops what does not fit into its window, and proposals need the other half.
-        this.mostChunks = Math.max(1, Math.min(MAX_CHUNKS, settings.getInt(BUS_WINDOW_BYTES) / 2 / chunkBytes));
+        this.mostChunks = Math.clamp(settings.getInt(BUS_WINDOW_BYTES) / 2 / chunkBytes, 1, MAX_CHUNKS);
     }
 
     /**
@@ -42,7 +42,7 @@ final class LogSender {
      * @param installedSlot up to this slot the journal may hold values that were not chosen
      */
     void serve(int peer, long fromSlot, long installedSlot, long nowNanos) {
-        CatchUpWindow window = windows.computeIfAbsent(peer, first -> new CatchUpWindow(mostChunks));
+        CatchUpWindow window = windows.computeIfAbsent(peer, _ -> new CatchUpWindow(mostChunks));
         window.asked(fromSlot, retryNanos + host.lines().delayNanos(peer), nowNanos);
         if (fromSlot > log.chosenSlot()) {
             // The answer tells the peer how far this replica is.
@@ -107,7 +107,7 @@ final class LogSender {
 
     private void send(int peer, CatchUpWindow window, List<LogEntry> chunk) {
         if (!chunk.isEmpty()) {
-            window.sent(chunk.get(chunk.size() - 1).slot());
+            window.sent(chunk.getLast().slot());
         }
         host.send(peer, new PaxosMessage.ChosenEntries(chunk, log.chosenSlot()));
     }

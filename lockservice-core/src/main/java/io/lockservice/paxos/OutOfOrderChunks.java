@@ -17,7 +17,7 @@ final class OutOfOrderChunks {
     /** Keeps {@code chunk}. If there are too many, the one that is needed last is dropped. */
     void add(List<LogEntry> chunk) {
         if (!chunk.isEmpty()) {
-            byFirstSlot.merge(chunk.get(0).slot(), chunk, (one, other) -> one.size() < other.size() ? other : one);
+            byFirstSlot.merge(chunk.getFirst().slot(), chunk, (one, other) -> one.size() < other.size() ? other : one);
         }
         if (byFirstSlot.size() > KEPT) {
             byFirstSlot.pollLastEntry();

@@ -47,7 +47,7 @@ final class PreferredLeader {
         }
         long steadyNanos = (STEADY_LEASES * leaseNanos) << Math.min(handOvers, MAX_DOUBLINGS);
         for (int id : fit) {
-            long sinceNanos = fitSinceNanos.computeIfAbsent(id, first -> nowNanos);
+            long sinceNanos = fitSinceNanos.computeIfAbsent(id, _ -> nowNanos);
             if (nowNanos - sinceNanos >= steadyNanos && !leadership.isReconfiguring()) {
                 handOvers++;
                 handedNanos = nowNanos;

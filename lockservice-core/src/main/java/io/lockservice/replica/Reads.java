@@ -43,7 +43,7 @@ final class Reads {
 
     /** Sets the size of the lists in the replies of one step, see {@link ReplySize}. One reply is always possible. */
     void limit(long stepBytes) {
-        mostBytes = Math.max(ReplySize.PAGE_BYTES, Math.min(MAX_BYTES, stepBytes));
+        mostBytes = Math.clamp(stepBytes, ReplySize.PAGE_BYTES, MAX_BYTES);
     }
 
     /** Starts a step with the reads that had no room in earlier ones. */

@@ -27,7 +27,7 @@ public final class FairLimiter {
 
     /** An unused limit. */
     public FairLimiter(long limit) {
-        this(limit, tenant -> {});
+        this(limit, _ -> {});
     }
 
     /** An unused limit that tells {@code refused} of each tenant that asks for more than it may have. */

@@ -67,7 +67,7 @@ public final class FairQueue<T> {
 
     /** Adds an item of a positive {@code size}. */
     public Turn add(Tenant tenant, long size, T item) {
-        Line line = tenant.isKnown() ? lines.computeIfAbsent(tenant, first -> new Line()) : new Line();
+        Line line = tenant.isKnown() ? lines.computeIfAbsent(tenant, _ -> new Line()) : new Line();
         busyLines += line.items++ == 0 ? 1 : 0;
         line.end = Math.max(line.end, progress) + (double) size;
         Turn turn = new Turn(item, tenant, line, size);

@@ -79,7 +79,7 @@ public final class HostAddress {
         List<String> labels = List.of(name.split("\\.", -1));
         return name.length() <= MAX_CHARS
                 && labels.stream().allMatch(label -> LABEL.matcher(label).matches())
-                && !NUMBER.matcher(labels.get(labels.size() - 1)).matches();
+                && !NUMBER.matcher(labels.getLast()).matches();
     }
 
     private static boolean isIpv4(String text) {

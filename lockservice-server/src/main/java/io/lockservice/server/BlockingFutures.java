@@ -37,7 +37,7 @@ final class BlockingFutures {
     static <T> T onLoop(Context context, Supplier<Future<T>> task) throws Exception {
         // Created without a context, so that it completes even if the event loop ends.
         Promise<T> done = Promise.promise();
-        context.runOnContext(onLoop -> {
+        context.runOnContext(_ -> {
             try {
                 task.get().onComplete(done);
             } catch (RuntimeException | Error thrown) {

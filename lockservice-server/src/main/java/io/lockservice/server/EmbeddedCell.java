@@ -54,7 +54,7 @@ public final class EmbeddedCell {
                     .filter(Future::succeeded)
                     .map(started -> started.result().stop())
                     .toList();
-            return Future.join(closing).transform(closed -> Future.failedFuture(joined.cause()));
+            return Future.join(closing).transform(_ -> Future.failedFuture(joined.cause()));
         });
     }
 

@@ -311,7 +311,7 @@ public final class ReplicaServer {
         parts.driver().afterEachStep(services::stepped);
         HttpApi http = new HttpApi(settings, admission, parts.metrics(), services);
         return http.start(bus.vertx())
-                .compose(open -> dnsSettings(config, member)
+                .compose(_ -> dnsSettings(config, member)
                         .map(dns -> new DnsServer(
                                 dns,
                                 parts.driver(),
@@ -320,7 +320,7 @@ public final class ReplicaServer {
                                 host -> checks.addressesOf(host, bus.context())))
                         .map(dns -> dns.start(bus.vertx()).map(opened -> new Servers(http, opened, null, checks)))
                         .orElseGet(() -> Future.succeededFuture(new Servers(http, null, null, checks)))
-                        .recover(cause -> http.close().transform(closed -> Future.failedFuture(cause))));
+                        .recover(cause -> http.close().transform(_ -> Future.failedFuture(cause))));
     }
 
     private static Future<Servers> withZooKeeperPort(
@@ -349,7 +349,7 @@ public final class ReplicaServer {
                 parts.metrics().zooKeeper());
         return port.start()
                 .map(new Servers(others.http(), others.dns(), port, others.checks()))
-                .recover(cause -> others.close().transform(closed -> Future.failedFuture(cause)));
+                .recover(cause -> others.close().transform(_ -> Future.failedFuture(cause)));
     }
 
     private static Optional<DnsSettings> dnsSettings(CellConfig config, CellConfig.Member member) {
@@ -485,7 +485,7 @@ public final class ReplicaServer {
                 parts.driver().halt();
                 halted.complete();
             });
-            halted.future().compose(silent -> close()).onComplete(stopped);
+            halted.future().compose(_ -> close()).onComplete(stopped);
         }
         return stopped.future();
     }
@@ -495,7 +495,7 @@ public final class ReplicaServer {
      * Other tasks must not block.
      */
     public void execute(Runnable task) {
-        bus.context().runOnContext(onLoop -> task.run());
+        bus.context().runOnContext(_ -> task.run());
     }
 
     /**
@@ -529,7 +529,7 @@ public final class ReplicaServer {
                 }
             });
         });
-        return idle.future().compose(nothingOpen -> close());
+        return idle.future().compose(_ -> close());
     }
 
     private boolean waitsForCheckpoint(long elapsedMs) {
@@ -558,9 +558,9 @@ public final class ReplicaServer {
         // Created without a context, because the context of the replica ends with the bus.
         Promise<Void> closed = Promise.promise();
         servers.close()
-                .onComplete(serversClosed -> bus.vertx()
+                .onComplete(_ -> bus.vertx()
                         .executeBlocking(closeStorage)
-                        .onComplete(storageClosed -> bus.close().onComplete(closed)));
+                        .onComplete(_ -> bus.close().onComplete(closed)));
         return closed.future();
     }
 }

@@ -31,7 +31,7 @@ final class LonelyCell {
     LonelyCell() {
         var members = new Configuration(List.of(new Member(1, 1, true, "localhost", 1, 2)));
         var settings = new ReplicaSettings(NAME, 1, 1, 1, members, 1, Settings.DEFAULT);
-        replica = new Replica(settings, RecoveredCheckpoints.NONE, records -> {}, nanos);
+        replica = new Replica(settings, RecoveredCheckpoints.NONE, _ -> {}, nanos);
         while (!replica.status().role().equals("leader")) {
             nanos = Math.max(nanos + STEP_NANOS, replica.dueNanos());
             step();

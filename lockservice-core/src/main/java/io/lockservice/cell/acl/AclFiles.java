@@ -76,7 +76,7 @@ public final class AclFiles {
                 return "the file '" + nameOf(part) + "' is not plain UTF-8: save it as UTF-8 without a byte-order mark";
             }
         }
-        return "ask whoever may write the file '" + nameOf(parts.get(0)) + "'";
+        return "ask whoever may write the file '" + nameOf(parts.getFirst()) + "'";
     }
 
     /** The lines of the file of {@code acl}, without empty ones. */

@@ -37,11 +37,11 @@ public final class AclPages {
             Name directory = last.parent();
             if (directory == null || !node.acl().equals(state.aclOf(directory))) {
                 nodes.add(node.acl().at(last));
-                bytes += ReplySize.of(nodes.get(nodes.size() - 1));
+                bytes += ReplySize.of(nodes.getLast());
             }
             if (last.isIn(NamedAcls.DIRECTORY) && last.depth() == 2 && !node.isDirectory()) {
                 listed.add(new Reply.AclFile(last.leaf(), List.copyOf(files.principals(last.leaf()))));
-                bytes += ReplySize.of(listed.get(listed.size() - 1));
+                bytes += ReplySize.of(listed.getLast());
             }
         }
         return new Reply.AclPage(

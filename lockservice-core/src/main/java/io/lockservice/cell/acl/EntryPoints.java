@@ -45,10 +45,10 @@ public record EntryPoints(State state, Rights rights) {
         String start = rule.leaf().substring(0, rule.leaf().length() - NameRange.ANY_END.length());
         Stream<Name> longer = Stream.iterate(
                         state.namespace().children(directory, start, 1),
-                        next -> !next.isEmpty() && next.get(0).name().leaf().startsWith(start),
+                        next -> !next.isEmpty() && next.getFirst().name().leaf().startsWith(start),
                         last -> state.namespace()
-                                .children(directory, last.get(0).name().leaf(), 1))
-                .map(next -> next.get(0).name());
+                                .children(directory, last.getFirst().name().leaf(), 1))
+                .map(next -> next.getFirst().name());
         return Stream.concat(Stream.of(directory.child(start)), longer);
     }
 }

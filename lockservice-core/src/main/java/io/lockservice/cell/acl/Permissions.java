@@ -181,7 +181,7 @@ public final class Permissions {
     @Nullable
     public Problem deniedBelow(Operation operation, List<Name> names, ClientCall call) {
         Name top = operation.node();
-        Right right = operation.rights().get(0);
+        Right right = operation.rights().getFirst();
         String principal = call.principal();
         boolean deletes = operation.does(Action.DELETE);
         boolean retires = deletes && teams.retires(top, principal);
@@ -226,7 +226,7 @@ public final class Permissions {
 
     /** The ids of the sessions that {@code caller} gets for {@code request}: operators those of anybody, others only their own. */
     public static Predicate<String> listedFor(Request.ListSessions request, String caller) {
-        Predicate<String> mayList = mayRunCell(caller) ? session -> true : SessionOwner.isOf(caller);
+        Predicate<String> mayList = mayRunCell(caller) ? _ -> true : SessionOwner.isOf(caller);
         if (request.principal() == null) {
             return mayList;
         }

@@ -42,7 +42,7 @@ final class EventBlock {
         out.clear();
         events.forEach(event -> Values.event(out, withStatNamed("", event)));
         long weight = events.stream().mapToLong(EventBlock::weight).sum();
-        Event last = events.get(events.size() - 1);
+        Event last = events.getLast();
         return new EventBlock(
                 out.toBytes(), events.size(), sum, weight, new EventPosition(last.revision(), last.index()));
     }

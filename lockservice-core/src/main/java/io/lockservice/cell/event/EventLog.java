@@ -328,7 +328,7 @@ public final class EventLog implements Table {
 
     /** What a block of {@link Copy#inBlocks} adds to {@link #sum}. Throws {@link WireException} if it is damaged. */
     public static long hashOfBlock(byte[] encoded) {
-        return EventBlock.read(encoded, event -> {}).sum();
+        return EventBlock.read(encoded, _ -> {}).sum();
     }
 
     /** A hash of an event. */

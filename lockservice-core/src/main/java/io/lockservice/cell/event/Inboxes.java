@@ -116,7 +116,7 @@ public final class Inboxes implements Table {
 
     /** Adds an event for a living session. */
     public void add(String session, SessionEvent.Notice notice) {
-        Inbox inbox = toChange(inboxes.computeIfAbsent(session, any -> new Inbox(session, copies)));
+        Inbox inbox = toChange(inboxes.computeIfAbsent(session, _ -> new Inbox(session, copies)));
         if (notice instanceof SessionEvent.LeaderChanged) {
             forgetEarlierLeaders(inbox);
         }

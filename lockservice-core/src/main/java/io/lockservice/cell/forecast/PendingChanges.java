@@ -50,7 +50,7 @@ final class PendingChanges {
     private boolean mayRevokeWaits() {
         return state.hasStrictAcls()
                 && (anyTree(aclFiles()::overlaps)
-                        || anyLeftByEnds((names, matters) -> aclFiles().coversAny(names)));
+                        || anyLeftByEnds((names, _) -> aclFiles().coversAny(names)));
     }
 
     /** The directory of the ACLs with its files. */
@@ -138,7 +138,7 @@ final class PendingChanges {
 
     /** Whether any node in the range may be removed. */
     boolean mayGoIn(NameRange range) {
-        return anyDeletion(range::overlaps) || anyLeft((names, matters) -> anyOf(range.within(names), this::mayGo));
+        return anyDeletion(range::overlaps) || anyLeft((names, _) -> anyOf(range.within(names), this::mayGo));
     }
 
     /** Whether a node may change whose name is {@code first}, or comes after it and also begins with {@code start}. */
@@ -201,20 +201,20 @@ final class PendingChanges {
     /** Tests each set of names that may change outside the trees, together with a filter for those names that matter. */
     private boolean anyLeft(BiPredicate<NavigableSet<Name>, Predicate<Name>> test) {
         return anyLeftByEnds(test)
-                || (mayRevokeWaits() && test.test(state.namespace().contended(), name -> true));
+                || (mayRevokeWaits() && test.test(state.namespace().contended(), _ -> true));
     }
 
     private boolean anyLeftByEnds(BiPredicate<NavigableSet<Name>, Predicate<Name>> test) {
         for (Ended ended : state.sessions().ended().all()) {
             // To close a handle changes only a node that nothing else keeps.
-            if (ended.left().all().stream().anyMatch(names -> test.test(names, name -> true))
+            if (ended.left().all().stream().anyMatch(names -> test.test(names, _ -> true))
                     || test.test(
                             openedBy(ended),
                             name -> isOwnerless(state.namespace().find(name)))) {
                 return true;
             }
         }
-        return test.test(state.namespace().grantable(), name -> true);
+        return test.test(state.namespace().grantable(), _ -> true);
     }
 
     private NavigableSet<Name> openedBy(Ended ended) {
@@ -222,7 +222,7 @@ final class PendingChanges {
     }
 
     private boolean anyTree(Predicate<NameRange> test) {
-        return anyTree(each -> true, test);
+        return anyTree(_ -> true, test);
     }
 
     private boolean anyDeletion(Predicate<NameRange> test) {

@@ -208,7 +208,7 @@ public final class WriteCostEstimator {
         if (holds.isEmpty()) {
             return 0;
         }
-        Lock.Hold last = holds.get(holds.size() - 1);
+        Lock.Hold last = holds.getLast();
         return (long) holds.size()
                 * (ObjectSizes.of(last.session())
                         + ObjectSizes.of(last.note())
@@ -243,7 +243,7 @@ public final class WriteCostEstimator {
         if (!footprint.any(Operation::onlyFrees)) {
             return false;
         }
-        Operation first = footprint.operations().get(0);
+        Operation first = footprint.operations().getFirst();
         // A trial cannot undo these.
         if (first.does(Action.END_SESSION) || first.does(Action.END_SESSION_LATER)) {
             Session session = state.sessions().find(first.session());

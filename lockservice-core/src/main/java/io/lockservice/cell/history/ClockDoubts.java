@@ -56,18 +56,18 @@ public final class ClockDoubts implements Table {
         if (clockMs < latestMs - TOLERANCE_MS) {
             if (!isOpen()) {
                 add(between(clockMs, latestMs));
-            } else if (clockMs < doubts.get(doubts.size() - 1).fromMs()) {
-                add(doubts.remove(doubts.size() - 1).with(between(clockMs, latestMs)));
+            } else if (clockMs < doubts.getLast().fromMs()) {
+                add(doubts.removeLast().with(between(clockMs, latestMs)));
             }
         }
         if (isOpen() && clockMs > now.timeMs()) {
-            Doubt open = doubts.remove(doubts.size() - 1);
+            Doubt open = doubts.removeLast();
             add(new Doubt(open.fromMs(), open.stoodAtMs(), Math.max(clockMs, open.stoodAtMs()), now.revision()));
         }
     }
 
     private boolean isOpen() {
-        return !doubts.isEmpty() && doubts.get(doubts.size() - 1).lastRevision() == OPEN;
+        return !doubts.isEmpty() && doubts.getLast().lastRevision() == OPEN;
     }
 
     /** A restore resets the cell's time, but the versions keep their dates. */
@@ -94,7 +94,7 @@ public final class ClockDoubts implements Table {
         doubts.add(doubt);
         if (doubts.size() > MAX) {
             Doubt oldest = doubts.remove(0);
-            doubts.set(0, oldest.with(doubts.get(0)));
+            doubts.set(0, oldest.with(doubts.getFirst()));
         }
         sum = recomputedSum();
     }

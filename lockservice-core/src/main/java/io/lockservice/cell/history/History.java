@@ -134,7 +134,7 @@ public final class History {
     public void protect(Name deleted, String readAcl, long revision, AclRules aclRules) {
         for (Name name : aclRules.withoutOwnRule(deleted, namesAt(deleted))) {
             List<PastVersion> all = versions.of(name);
-            PastVersion last = all.get(all.size() - 1);
+            PastVersion last = all.getLast();
             long replacedIn = last.position().revision();
             // Readers obey the ACL with which a node was deleted anyway. Until this deletion, only that one has
             // counted.
@@ -171,7 +171,7 @@ public final class History {
                 forgetIfEmptyChunk(each.revision());
             }
             if (!earlier.isEmpty()) {
-                horizons.postpone(top, earlier.get(0).revision(), now);
+                horizons.postpone(top, earlier.getFirst().revision(), now);
             }
         } else if (!versions.replacedIn(now.revision()).isEmpty()) {
             chunks.put(new Chunk(now.revision(), top, null));
@@ -261,7 +261,7 @@ public final class History {
             Node node = namespace.find(name);
             String readAcl = (node == null ? last.version().acl() : node.acl()).read();
             if (node == null && !last.laterAcls().isEmpty()) {
-                readAcl = last.laterAcls().get(last.laterAcls().size() - 1);
+                readAcl = last.laterAcls().getLast();
             }
             if (rules.versionsFor(name) > 0) {
                 horizons.lose(name, until, readAcl);
@@ -355,8 +355,8 @@ public final class History {
         RevisionAndTime since;
         String author;
         if (!all.isEmpty()) {
-            since = until(all.get(all.size() - 1));
-            author = all.get(all.size() - 1).replacedBy();
+            since = until(all.getLast());
+            author = all.getLast().replacedBy();
         } else {
             RevisionAndTime horizon = began(name).max(horizons.lostIn(name.parent()));
             since = node == null ? horizon : horizon.min(lastWrite(node));

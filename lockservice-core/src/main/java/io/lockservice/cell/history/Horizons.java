@@ -150,7 +150,7 @@ public final class Horizons implements Table {
         }
         List<PastVersion> own = versions.of(directory);
         if (!own.isEmpty()) {
-            inherited = inherited.min(own.get(0).version().since());
+            inherited = inherited.min(own.getFirst().version().since());
         }
         return at(directory).lost().max(inherited);
     }

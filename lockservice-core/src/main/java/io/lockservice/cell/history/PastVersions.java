@@ -54,7 +54,7 @@ public final class PastVersions implements Table {
     /** Adds a version that was replaced after all others. */
     public void add(PastVersion past) {
         Check.that(byAge.isEmpty() || byAge.lastKey().compareTo(past.position()) < 0, "versions come in order");
-        byName.computeIfAbsent(past.name(), first -> new ArrayList<>(1)).add(past);
+        byName.computeIfAbsent(past.name(), _ -> new ArrayList<>(1)).add(past);
         names.add(past.name());
         byAge.put(past.position(), past);
         count(past, 1);

@@ -230,8 +230,9 @@ final class HistoryReads {
             return "";
         }
         int left = Math.max(0, revisions.size() - MAX_OFFERED);
-        return ": " + (revisions.get(0) - 1) + " is before those changes, and " + (left > 0 ? "the last ones" : "they")
-                + " have " + revisions.stream().skip(left).map(String::valueOf).collect(Collectors.joining(", "));
+        return ": " + (revisions.getFirst() - 1) + " is before those changes, and "
+                + (left > 0 ? "the last ones" : "they") + " have "
+                + revisions.stream().skip(left).map(String::valueOf).collect(Collectors.joining(", "));
     }
 
     /** The refusal of a version that is not kept, of a name that the caller may read. */

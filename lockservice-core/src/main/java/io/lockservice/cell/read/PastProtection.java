@@ -90,7 +90,7 @@ final class PastProtection {
     private List<PastVersion> deletionsOf(Name name) {
         return deletions.computeIfAbsent(
                 name,
-                first -> history.versions().of(name).stream()
+                _ -> history.versions().of(name).stream()
                         .filter(past -> !past.version().acl().isOpen()
                                 && history.after(past).kind() != past.version().kind())
                         .toList());

@@ -199,7 +199,7 @@ public final class Queries {
     private record Page<T>(List<T> entries, boolean hasMore) {
         @Nullable
         String next(Function<T, String> cursor) {
-            return hasMore ? cursor.apply(entries.get(entries.size() - 1)) : null;
+            return hasMore ? cursor.apply(entries.getLast()) : null;
         }
     }
 
@@ -297,15 +297,15 @@ public final class Queries {
                 name -> lock(state.namespace().at(name), request.entries(), elapsed),
                 ReplySize::of);
         // A lock that is too large has ended the page.
-        Reply refusal = page.entries().isEmpty()
-                ? null
-                : tooLarge(page.entries().get(page.entries().size() - 1));
+        Reply refusal =
+                page.entries().isEmpty() ? null : tooLarge(page.entries().getLast());
         String next = new Page<>(page.entries(), page.hasMore() || all.hasNext() || isCut).next(Reply.LockState::name);
         return refusal == null ? new Reply.LockPage(page.entries(), next) : refusal;
     }
 
     private static boolean isContended(Lock lock, Elapsed elapsed) {
-        return lock.isContended() || elapsed.isBlocking(lock.holders().get(0).token());
+        return lock.isContended()
+                || elapsed.isBlocking(lock.holders().getFirst().token());
     }
 
     private Reply session(Request.GetSession request, Predicate<Name> maySee, Elapsed elapsed) {

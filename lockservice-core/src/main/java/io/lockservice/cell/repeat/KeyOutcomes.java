@@ -203,7 +203,7 @@ public final class KeyOutcomes implements Table {
     /** Stores the outcome for a new key. See {@link Kept} for the arguments. */
     public void put(Scope scope, String key, long fingerprint, long storedAt, Outcome outcome) {
         OfScope table = tables.computeIfAbsent(
-                scope, first -> new OfScope(scope, owners.computeIfAbsent(scope.owner(), any -> new Sums())));
+                scope, _ -> new OfScope(scope, owners.computeIfAbsent(scope.owner(), _ -> new Sums())));
         Kept kept = new Kept(table.scope, key, fingerprint, storedAt, outcome, ++lastOrder);
         table.byKey.put(key, kept);
         table.inOrder.add(kept);

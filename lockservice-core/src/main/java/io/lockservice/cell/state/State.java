@@ -518,7 +518,7 @@ public final class State {
      */
     public void settle(Name name, Change change) {
         for (int granted = 0; namespace.at(name).lock().grantsNext() && mayGrant(name, granted, change); granted++) {
-            Lock.Waiting next = namespace.at(name).lock().queue().get(0);
+            Lock.Waiting next = namespace.at(name).lock().queue().getFirst();
             leaveQueue(name, next, change);
             grant(name, next, change);
         }

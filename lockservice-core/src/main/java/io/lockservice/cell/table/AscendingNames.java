@@ -40,12 +40,12 @@ final class AscendingNames extends AbstractSet<Name> implements SortedSet<Name> 
 
     @Override
     public Name first() {
-        return names.get(0);
+        return names.getFirst();
     }
 
     @Override
     public Name last() {
-        return names.get(names.size() - 1);
+        return names.getLast();
     }
 
     @Override

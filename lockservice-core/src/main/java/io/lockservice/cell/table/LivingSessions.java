@@ -91,7 +91,7 @@ public final class LivingSessions implements Table {
         sum += hash(session) - (before == null ? 0 : hash(before));
         charge(session, session.heapBytes() - (before == null ? 0 : before.heapBytes()));
         caching += (session.caches() ? 1 : 0) - (before != null && before.caches() ? 1 : 0);
-        resourcesBySession.computeIfAbsent(session.id(), id -> SessionResources.none());
+        resourcesBySession.computeIfAbsent(session.id(), _ -> SessionResources.none());
         if (before == null) {
             owners.merge(SessionOwner.of(session.id()), 1, Integer::sum);
         }
@@ -108,7 +108,7 @@ public final class LivingSessions implements Table {
         sum -= gone == null ? 0 : hash(gone);
         if (gone != null) {
             charge(gone, -gone.heapBytes());
-            owners.computeIfPresent(SessionOwner.of(id), (owner, count) -> count == 1 ? null : count - 1);
+            owners.computeIfPresent(SessionOwner.of(id), (_, count) -> count == 1 ? null : count - 1);
         }
         caching -= gone != null && gone.caches() ? 1 : 0;
         SessionResources had = resourcesBySession.remove(id);

@@ -172,12 +172,12 @@ public record Lock(
     /** How the lock is held, or null if it is free. */
     @Nullable
     public LockMode mode() {
-        return isFree() ? null : holders.get(0).mode();
+        return isFree() ? null : holders.getFirst().mode();
     }
 
     /** Whether the current holders allow another one in {@code mode}. */
     public boolean isCompatible(LockMode mode) {
-        return isFree() || holders.get(0).mode().isCompatibleWith(mode);
+        return isFree() || holders.getFirst().mode().isCompatibleWith(mode);
     }
 
     /** Whether the lock can be granted in {@code mode}, regardless of the queue. */
@@ -192,7 +192,7 @@ public record Lock(
 
     /** Whether the first entry in the queue can be granted. */
     public boolean grantsNext() {
-        return !queue.isEmpty() && admits(queue.get(0).mode());
+        return !queue.isEmpty() && admits(queue.getFirst().mode());
     }
 
     @Nullable

@@ -230,7 +230,7 @@ public final class Namespace implements Table {
     }
 
     private void changed(Name name, @Nullable Node before) {
-        unsummed.computeIfAbsent(name, first -> before == null ? 0 : before.hash());
+        unsummed.computeIfAbsent(name, _ -> before == null ? 0 : before.hash());
         if (unsummed.size() == MAX_UNSUMMED) {
             sum();
         }

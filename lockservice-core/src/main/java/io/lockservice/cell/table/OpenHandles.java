@@ -49,14 +49,14 @@ public final class OpenHandles implements Table {
     /** Adds a handle that is not open yet. */
     public void add(Handle handle) {
         bySession
-                .computeIfAbsent(handle.id().session(), any -> new TreeMap<>())
+                .computeIfAbsent(handle.id().session(), _ -> new TreeMap<>())
                 .put(handle.id().checkDigits(), handle);
-        byName.computeIfAbsent(handle.name(), any -> new TreeMap<>())
+        byName.computeIfAbsent(handle.name(), _ -> new TreeMap<>())
                 .put(handle.id().toString(), handle);
-        names.computeIfAbsent(handle.id().session(), any -> new TreeMap<>()).merge(handle.name(), 1, Integer::sum);
+        names.computeIfAbsent(handle.id().session(), _ -> new TreeMap<>()).merge(handle.name(), 1, Integer::sum);
         size++;
         for (Event.Type type : handle.events()) {
-            watchers.computeIfAbsent(new Watched(handle.name(), type), any -> new TreeMap<>(BY_SESSION))
+            watchers.computeIfAbsent(new Watched(handle.name(), type), _ -> new TreeMap<>(BY_SESSION))
                     .put(handle.id(), handle);
         }
         sum += handle.hash();
@@ -67,8 +67,8 @@ public final class OpenHandles implements Table {
     public void remove(Handle handle) {
         removeFrom(bySession, handle.id().session(), handle.id().checkDigits());
         removeFrom(byName, handle.name(), handle.id().toString());
-        names.computeIfPresent(handle.id().session(), (session, counts) -> {
-            counts.computeIfPresent(handle.name(), (name, count) -> count == 1 ? null : count - 1);
+        names.computeIfPresent(handle.id().session(), (_, counts) -> {
+            counts.computeIfPresent(handle.name(), (_, count) -> count == 1 ? null : count - 1);
             return counts.isEmpty() ? null : counts;
         });
         size--;
@@ -168,7 +168,7 @@ public final class OpenHandles implements Table {
     /** All handles, ordered by session. */
     public List<Handle> all() {
         List<Handle> all = new ArrayList<>(size);
-        bySession.values().forEach(own -> own.forEach((digits, handle) -> all.add(handle)));
+        bySession.values().forEach(own -> own.forEach((_, handle) -> all.add(handle)));
         return all;
     }
 

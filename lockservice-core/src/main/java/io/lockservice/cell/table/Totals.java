@@ -56,7 +56,7 @@ public final class Totals {
     }
 
     private static void add(Map<String, Total> totals, String key, int nodes, int owned, long bytes) {
-        Total total = totals.computeIfAbsent(key, none -> new Total());
+        Total total = totals.computeIfAbsent(key, _ -> new Total());
         add(total, nodes, owned, bytes);
         if (total.nodes == 0) {
             totals.remove(key);

@@ -191,11 +191,11 @@ final class AclWrites {
         if (!state.hasStrictAcls() || !state.sessions().isAnyOwned()) {
             return;
         }
-        boolean isAnyFileChanged = !change.nodesWith((type, name) -> name.isIn(NamedAcls.DIRECTORY))
-                .isEmpty();
+        boolean isAnyFileChanged =
+                !change.nodesWith((_, name) -> name.isIn(NamedAcls.DIRECTORY)).isEmpty();
         List<Name> locks = isAnyFileChanged
                 ? List.copyOf(state.namespace().contended())
-                : change.nodesWith((type, name) -> type == Event.Type.ACL_CHANGED);
+                : change.nodesWith((type, _) -> type == Event.Type.ACL_CHANGED);
         locks.forEach(name -> endRevokedWaits(name, change));
     }
 

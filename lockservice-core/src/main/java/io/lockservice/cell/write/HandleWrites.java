@@ -124,7 +124,7 @@ final class HandleWrites {
                 : new Problem(
                         ProblemCode.PERMISSION_DENIED,
                         "the handle was not opened for that; open the node with the mode '"
-                                + needed.get(0).label() + "'");
+                                + needed.getFirst().label() + "'");
     }
 
     /** The handle of a deleted node still serves its session's hold or wait, which could otherwise be neither continued nor ended. */
@@ -151,7 +151,7 @@ final class HandleWrites {
             return List.of(HandleMode.READ, HandleMode.LOCK);
         }
         return List.of(
-                switch (operation.rights().get(0)) {
+                switch (operation.rights().getFirst()) {
                     case READ -> HandleMode.READ;
                     case WRITE -> HandleMode.WRITE;
                     case CHANGE -> HandleMode.CHANGE_ACL;

@@ -135,7 +135,7 @@ final class SessionWrites {
             state.sessions().put(closing);
             change.closing(closing.id(), closing.closeAfterMs());
         } else {
-            end(List.of(session), change, closed -> false);
+            end(List.of(session), change, _ -> false);
         }
         return new Reply.Done();
     }
@@ -145,7 +145,7 @@ final class SessionWrites {
         for (String id : change.maybeUnused()) {
             Session session = state.sessions().find(id);
             if (session != null && state.sessions().of(id).isEmpty()) {
-                end(List.of(session), change, unused -> false);
+                end(List.of(session), change, _ -> false);
             }
         }
     }
@@ -258,7 +258,7 @@ final class SessionWrites {
             work += 1 + (isOwned ? node.lock().users() : 0);
         }
         change.touch();
-        take(Map.of(ended.session(), chunk), open, change, session -> ended.expired());
+        take(Map.of(ended.session(), chunk), open, change, _ -> ended.expired());
         if (ended.left().last().isEmpty()
                 && state.handles().countOf(ended.session().id()) == 0) {
             all.remove(ended);

@@ -45,7 +45,7 @@ final class TreeWrites {
     @Nullable
     Reply advance(Tree tree, Change change) {
         List<Name> chunk = state.pendingWork().nextChunk(tree);
-        Name reached = chunk.isEmpty() ? null : chunk.get(chunk.size() - 1);
+        Name reached = chunk.isEmpty() ? null : chunk.getLast();
         ClientCall call = tree.command().call();
         if (tree.deletes() && state.has(Feature.HISTORY_NOTES)) {
             change.deleteChunkOf(tree.range().top());

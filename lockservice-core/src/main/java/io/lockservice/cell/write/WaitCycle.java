@@ -80,7 +80,7 @@ public final class WaitCycle {
                     for (Name name : state.sessions().of(session).waiting()) {
                         Lock lock = state.namespace().at(name).lock();
                         String who = lock.queue().get(placeIn(lock, session)).actor();
-                        found.computeIfAbsent(new Actor(session, who), any -> new ArrayList<>())
+                        found.computeIfAbsent(new Actor(session, who), _ -> new ArrayList<>())
                                 .add(name);
                     }
                     return found;

@@ -219,7 +219,7 @@ final class QuotaDelta {
 
     private void add(Setting quota, String of, String thing, long amount) {
         if (amount != 0) {
-            amounts.computeIfAbsent(new Account(quota, of), first -> new HashMap<>(2))
+            amounts.computeIfAbsent(new Account(quota, of), _ -> new HashMap<>(2))
                     .merge(thing, amount, Long::sum);
         }
     }

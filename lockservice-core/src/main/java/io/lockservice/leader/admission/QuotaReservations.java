@@ -30,7 +30,7 @@ final class QuotaReservations {
             byThing.merge(
                     thing,
                     new Reservation(change, amount),
-                    (before, by) -> before.writes() + change == 0
+                    (before, _) -> before.writes() + change == 0
                             ? null
                             : new Reservation(before.writes() + change, Math.max(before.most(), amount)));
             sum += of(thing);
@@ -45,7 +45,7 @@ final class QuotaReservations {
     }
 
     private void count(Account account, Map<String, Long> amounts, int change) {
-        OfAccount reserved = accounts.computeIfAbsent(account, first -> new OfAccount());
+        OfAccount reserved = accounts.computeIfAbsent(account, _ -> new OfAccount());
         amounts.forEach((thing, amount) -> {
             if (amount > 0) {
                 reserved.count(thing, amount, change);

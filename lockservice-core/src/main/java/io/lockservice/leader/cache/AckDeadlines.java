@@ -28,7 +28,7 @@ final class AckDeadlines {
 
     void add(String session, long seq, long nowNanos) {
         long untilNanos = nowNanos + leases.leaseMs(session) * 1_000_000;
-        ArrayDeque<Expected> of = bySession.computeIfAbsent(session, any -> new ArrayDeque<>(1));
+        ArrayDeque<Expected> of = bySession.computeIfAbsent(session, _ -> new ArrayDeque<>(1));
         if (of.isEmpty()) {
             deadlines.put(session, untilNanos);
         }

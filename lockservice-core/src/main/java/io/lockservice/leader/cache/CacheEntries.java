@@ -106,10 +106,10 @@ public final class CacheEntries {
 
     /** Records that the session gets a cache entry. */
     void add(Part part, String session) {
-        Holders of = holders.computeIfAbsent(part, any -> new Holders());
+        Holders of = holders.computeIfAbsent(part, _ -> new Holders());
         of.told.remove(session);
         of.untold.add(session);
-        if (bySession.computeIfAbsent(session, any -> new HashSet<>()).add(part)) {
+        if (bySession.computeIfAbsent(session, _ -> new HashSet<>()).add(part)) {
             count++;
             heapBytes += heapBytes(part);
         }
@@ -119,7 +119,7 @@ public final class CacheEntries {
     void noteAbsent(Name name) {
         Name sequence = CreateFile.sequenceOf(name);
         if (sequence != null) {
-            absent.computeIfAbsent(sequence, any -> new TreeSet<>()).add(name);
+            absent.computeIfAbsent(sequence, _ -> new TreeSet<>()).add(name);
         }
     }
 
@@ -193,7 +193,7 @@ public final class CacheEntries {
     /** Records that event {@code seq} told the session to drop its cache entries of a node. */
     void told(Name name, String session, long seq) {
         mark(name, session, seq);
-        told.computeIfAbsent(session, any -> new ArrayDeque<>()).add(new Told(seq, name));
+        told.computeIfAbsent(session, _ -> new ArrayDeque<>()).add(new Told(seq, name));
     }
 
     /**

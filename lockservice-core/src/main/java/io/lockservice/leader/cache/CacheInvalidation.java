@@ -50,7 +50,7 @@ final class CacheInvalidation {
     /** A node that the command changes, for messages. */
     Name name() {
         return writeSet.parts().isEmpty()
-                ? writeSet.searches().get(0).top()
+                ? writeSet.searches().getFirst().top()
                 : writeSet.parts().iterator().next().name();
     }
 
@@ -69,7 +69,7 @@ final class CacheInvalidation {
             left -= Math.max(1, sessions.size());
             for (String session : sessions) {
                 if (!entries.forgetsUntold(part, session, givenUp)) {
-                    untold.computeIfAbsent(part.name(), any -> new TreeSet<>()).add(session);
+                    untold.computeIfAbsent(part.name(), _ -> new TreeSet<>()).add(session);
                 }
             }
         }

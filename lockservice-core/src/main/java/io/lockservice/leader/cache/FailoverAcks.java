@@ -24,7 +24,7 @@ final class FailoverAcks {
 
     void put(String session, long seq) {
         String principal = principals.computeIfAbsent(session, principalOf);
-        byPrincipal.computeIfAbsent(principal, any -> new LinkedHashMap<>()).put(session, seq);
+        byPrincipal.computeIfAbsent(principal, _ -> new LinkedHashMap<>()).put(session, seq);
     }
 
     /** Removes a session that has acknowledged its events up to {@code acknowledged}, if that is enough. Returns whether it was the last. */
@@ -42,7 +42,7 @@ final class FailoverAcks {
     void remove(String session) {
         String principal = principals.remove(session);
         if (principal != null) {
-            byPrincipal.computeIfPresent(principal, (any, sessions) -> {
+            byPrincipal.computeIfPresent(principal, (_, sessions) -> {
                 sessions.remove(session);
                 return sessions.isEmpty() ? null : sessions;
             });

@@ -35,7 +35,7 @@ final class InFlightWrites {
 
     /** Removes a command that was applied or will not be proposed. */
     void end(WriteSet writeSet) {
-        writeSet.roots().forEach(name -> busy.computeIfPresent(name, (any, count) -> count == 1 ? null : count - 1));
+        writeSet.roots().forEach(name -> busy.computeIfPresent(name, (_, count) -> count == 1 ? null : count - 1));
         endings -= writeSet.endsSessions() ? 1 : 0;
     }
 

@@ -164,7 +164,7 @@ public final class WriteSet {
 
     private void tree(Name top) {
         if (state.pendingWork().isLarge(NameRange.below(top))) {
-            searches.add(new Search(top, name -> true));
+            searches.add(new Search(top, _ -> true));
         } else {
             state.subtree(top).forEach(this::both);
         }

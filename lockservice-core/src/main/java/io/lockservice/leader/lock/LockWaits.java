@@ -101,7 +101,7 @@ public final class LockWaits implements Duty {
         // A retry is the same call, whichever earlier key it lets the cell forget.
         Wait wait = new Wait(pending.requestId(), request, call.forgetting(null).idempotency(), place, queued.ticket());
         waits.add(pending, wait);
-        byPlace.computeIfAbsent(place, any -> new LinkedHashMap<>()).put(key, wait);
+        byPlace.computeIfAbsent(place, _ -> new LinkedHashMap<>()).put(key, wait);
         deadlines.put(key, pending.waitEndNanos());
         return true;
     }

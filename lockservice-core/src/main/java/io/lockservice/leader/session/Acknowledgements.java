@@ -33,7 +33,7 @@ public final class Acknowledgements implements Duty {
 
     private final LinkedHashMap<String, Long> news = new LinkedHashMap<>();
     private long proposedNanos = Long.MIN_VALUE;
-    private Consumer<String> listener = session -> {};
+    private Consumer<String> listener = _ -> {};
 
     public Acknowledgements(Proposals proposals, StateMachine state) {
         this.proposals = proposals;

@@ -216,7 +216,7 @@ public final class KeepAlives implements Duty {
         }
         events = fitting(events);
         if (!events.isEmpty()) {
-            acknowledgements.sent(session, events.get(events.size() - 1).seq());
+            acknowledgements.sent(session, events.getLast().seq());
         }
         long leaseMs = leases.leaseMs(session);
         long leftMs = Math.min(leaseMs, leases.remainingMs(session, nowNanos));

@@ -131,7 +131,7 @@ final class Comparison {
         if (share < MIN_SHARE) {
             throw new IllegalArgumentException("--share must be at least " + MIN_SHARE);
         }
-        if (profiles && !(products.size() == 1 && products.get(0).isCell())) {
+        if (profiles && !(products.size() == 1 && products.getFirst().isCell())) {
             throw new IllegalArgumentException("only one cell is profiled: add --systems lockservice");
         }
     }

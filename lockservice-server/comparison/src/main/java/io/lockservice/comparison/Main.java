@@ -20,7 +20,7 @@ final class Main {
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new Main())
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setExecutionExceptionHandler((failure, line, parsed) -> {
+                .setExecutionExceptionHandler((failure, line, _) -> {
                     line.getErr().println(failure.getMessage());
                     return line.getCommandSpec().exitCodeOnExecutionException();
                 })

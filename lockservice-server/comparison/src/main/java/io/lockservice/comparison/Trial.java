@@ -79,7 +79,7 @@ record Trial(Plan plan, Part part, Product product) {
                     new Run(plan.beganMs(), Versions.describe(plan, part, product)),
                     product,
                     plan.results());
-            journal.measure(Subject.DISK, size -> Map.of(Figure.SYNC_MS, Disk.syncMs(plan.scratch())));
+            journal.measure(Subject.DISK, _ -> Map.of(Figure.SYNC_MS, Disk.syncMs(plan.scratch())));
             Servers servers = servers();
             try (Cluster cluster = Cluster.start(
                     servers, plan.profiler(), part == Part.DISK ? plan.slowSyncs() : SlowSyncs.NONE, plan.scratch())) {

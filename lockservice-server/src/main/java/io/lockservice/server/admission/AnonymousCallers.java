@@ -58,7 +58,7 @@ public final class AnonymousCallers {
     /** Counts one request. */
     public void count(String address, @Nullable String userAgent) {
         String agent = userAgent == null ? null : userAgent.substring(0, Math.min(userAgent.length(), MAX_AGENT_CHARS));
-        Count count = counts.computeIfAbsent(new Source(address, agent), source -> new Count());
+        Count count = counts.computeIfAbsent(new Source(address, agent), _ -> new Count());
         count.requests++;
         count.lastNanos = nanos.getAsLong();
         if (counts.size() > MAX_CALLERS) {

@@ -242,7 +242,7 @@ public final class Caller {
                     new ClientCall(last, principal, session, null, null, call.handle(), call.actor()),
                     GRACE_TIMEOUT_MS,
                     Input.Called.LINEARIZABLE,
-                    answer -> {});
+                    _ -> {});
         }
     }
 
@@ -291,6 +291,8 @@ public final class Caller {
         List<List<Operation>> candidates = Footprint.of(request).branches().stream()
                 .filter(branch -> failed.index() < branch.size())
                 .toList();
-        return candidates.size() == 1 ? candidates.get(0).get(failed.index()).name() : null;
+        return candidates.size() == 1
+                ? candidates.getFirst().get(failed.index()).name()
+                : null;
     }
 }

@@ -144,7 +144,7 @@ public final class OfflineBackup {
                     + " has begun before that point, and a restore finishes it. "
                     + (slots.isEmpty()
                             ? "The log does not reach back to its beginning."
-                            : "To leave it out, use --before-slot " + slots.get(0) + "."));
+                            : "To leave it out, use --before-slot " + slots.getFirst() + "."));
         }
         return lines;
     }

@@ -110,7 +110,7 @@ final class RestoreWait {
     }
 
     private static String firstOf(List<Name> names) {
-        return shown(names.get(0).toString()) + (names.size() == 1 ? "" : " and " + (names.size() - 1) + " more");
+        return shown(names.getFirst().toString()) + (names.size() == 1 ? "" : " and " + (names.size() - 1) + " more");
     }
 
     private static String shown(String text) {

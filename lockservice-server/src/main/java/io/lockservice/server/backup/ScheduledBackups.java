@@ -1,6 +1,5 @@
 package io.lockservice.server.backup;
 
-import static io.lockservice.server.storage.files.StorageThreads.daemon;
 import static io.lockservice.settings.Setting.BACKUP_EVERY_MS;
 import static io.lockservice.settings.Setting.BACKUP_KEEP;
 
@@ -100,12 +99,11 @@ public final class ScheduledBackups implements AutoCloseable {
         if (target == null) {
             return;
         }
-        ScheduledThreadPoolExecutor one =
-                new ScheduledThreadPoolExecutor(1, task -> daemon(task, name), new ThreadPoolExecutor.DiscardPolicy());
+        ScheduledThreadPoolExecutor one = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().daemon().name(name).factory(), new ThreadPoolExecutor.DiscardPolicy());
         thread = one;
         one.execute(() -> checkDirectory(target));
-        long lookMs =
-                Math.max(MIN_POLL_INTERVAL_MS, Math.min(MAX_POLL_INTERVAL_MS, settings.get(BACKUP_EVERY_MS) / 10));
+        long lookMs = Math.clamp(settings.get(BACKUP_EVERY_MS) / 10, MIN_POLL_INTERVAL_MS, MAX_POLL_INTERVAL_MS);
         looks = one.scheduleWithFixedDelay(() -> startIfDue(target, one), lookMs, lookMs, TimeUnit.MILLISECONDS);
     }
 
@@ -167,7 +165,7 @@ public final class ScheduledBackups implements AutoCloseable {
         if (all.isEmpty()) {
             return true;
         }
-        long takenMs = all.get(all.size() - 1).takenAt().toEpochMilli();
+        long takenMs = all.getLast().takenAt().toEpochMilli();
 
         long ageMs = clocks.unixMs().getAsLong() - takenMs;
         if (ageMs < -settings.get(BACKUP_EVERY_MS)) {

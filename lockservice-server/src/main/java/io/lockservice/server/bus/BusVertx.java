@@ -79,7 +79,7 @@ final class BusVertx {
                 + " The Vert.x on the class path does not fit: use the version that lockservice-server brings");
         // Not compose(): its result would belong to an event loop that has ended.
         Promise<Vertx> refused = Promise.promise();
-        vertx.close().onComplete(closed -> refused.fail(unguarded));
+        vertx.close().onComplete(_ -> refused.fail(unguarded));
         return refused.future();
     }
 

@@ -55,8 +55,8 @@ final class Attempts {
      */
     Runnable add(Tenant tenant, int expectedConnections, Function<IntPredicate, Future<?>> start) {
         Waiting attempt = new Waiting(Math.max(1, expectedConnections), nanoClock.getAsLong(), start);
-        lines.computeIfAbsent(tenant, first -> new LinkedHashSet<>()).add(attempt);
-        return () -> lines.computeIfPresent(tenant, (same, line) -> {
+        lines.computeIfAbsent(tenant, _ -> new LinkedHashSet<>()).add(attempt);
+        return () -> lines.computeIfPresent(tenant, (_, line) -> {
             line.remove(attempt);
             return line.isEmpty() ? null : line;
         });
@@ -81,7 +81,7 @@ final class Attempts {
                 lines.put(tenant, line);
             }
             started++;
-            first.start.apply(count -> resize(part, count)).onComplete(over -> resize(part, 0));
+            first.start.apply(count -> resize(part, count)).onComplete(_ -> resize(part, 0));
         }
         lines.putAll(refused);
     }

@@ -169,8 +169,7 @@ final class CheckState {
         String skipped = skipped(stored.skipped());
         boolean counts = isDown() && !health.isUp() && skipped == null && registration.session() == null;
         long downMs = counts ? TimeUnit.NANOSECONDS.toMillis(nowNanos - downSinceNanos) : 0;
-        long noteEveryMs =
-                Math.max(SHORTEST_NOTE_MS, Math.min(LONGEST_NOTE_MS, check.get(Amount.REMOVE_AFTER_MS) / 10));
+        long noteEveryMs = Math.clamp(check.get(Amount.REMOVE_AFTER_MS) / 10, SHORTEST_NOTE_MS, LONGEST_NOTE_MS);
         boolean isNoted = downMs >= stored.downMs() && downMs - stored.downMs() < noteEveryMs;
         if (isNoted && health.equals(stored.health()) && Objects.equals(skipped, stored.skipped())) {
             return withoutUnusedMarks(epoch);

@@ -68,8 +68,7 @@ public final class HealthChecks implements ServiceView.Follower {
     /** Looks up a host as a check does, and completes on {@code context}. Empty if it has no address, or DNS is broken. */
     public Future<List<InetAddress>> addressesOf(String name, Context context) {
         Promise<List<InetAddress>> found = Promise.promise();
-        onLoop(() ->
-                lookups.find(name).onSuccess(addresses -> context.runOnContext(there -> found.complete(addresses))));
+        onLoop(() -> lookups.find(name).onSuccess(addresses -> context.runOnContext(_ -> found.complete(addresses))));
         return found.future();
     }
 
@@ -90,7 +89,7 @@ public final class HealthChecks implements ServiceView.Follower {
     public Future<Void> close() {
         onLoop(checker::stop);
         Promise<Void> closed = Promise.promise();
-        threads.shutdownGracefully(0, 1, TimeUnit.SECONDS).addListener(ended -> closed.complete());
+        threads.shutdownGracefully(0, 1, TimeUnit.SECONDS).addListener(_ -> closed.complete());
         return closed.future();
     }
 }

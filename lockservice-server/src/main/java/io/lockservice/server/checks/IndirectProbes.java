@@ -57,9 +57,9 @@ final class IndirectProbes {
         open.put(number, question);
         timeouts.after(timeoutMs + EXTRA_MS, question.over.future(), question.over::tryComplete);
         question.silent.forEach(peer -> send.accept(peer, new Message.CheckAgain(number, instance)));
-        return question.over.future().map(over -> {
+        return question.over.future().map(_ -> {
             open.remove(number);
-            question.silent.forEach(peer -> question.found.add(SILENT));
+            question.silent.forEach(_ -> question.found.add(SILENT));
             return decide(question.found, asksAll);
         });
     }
@@ -88,18 +88,18 @@ final class IndirectProbes {
         List<ProbeResult> unreached = with(found, Finding.UNREACHED);
         List<ProbeResult> obstacles = with(found, Finding.UNABLE, Finding.LATE);
         if (!replies.isEmpty()) {
-            return replies.get(0);
+            return replies.getFirst();
         } else if (!unreached.isEmpty()) {
-            String reason = unreached.get(0).reason();
+            String reason = unreached.getFirst().reason();
             if (unreached.size() > 1 || obstacles.isEmpty()) {
                 return ProbeResult.failed(reason);
             }
-            ProbeResult obstacle = obstacles.get(0);
+            ProbeResult obstacle = obstacles.getFirst();
             return obstacle.finding() == Finding.UNABLE
                     ? obstacle
                     : ProbeResult.unable("no second replica confirms that " + reason);
         } else if (!obstacles.isEmpty()) {
-            return ProbeResult.unable(obstacles.get(0).reason());
+            return ProbeResult.unable(obstacles.getFirst().reason());
         }
         return isFromAll && !with(found, Finding.OUTSIDE).isEmpty()
                 ? ProbeResult.failed(Prober.OUTSIDE.reason())

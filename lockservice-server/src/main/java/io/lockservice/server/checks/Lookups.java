@@ -125,7 +125,7 @@ final class Lookups {
                 .filter(line -> line.startsWith("options"))
                 .flatMap(line -> NDOTS.matcher(line).results())
                 .mapToInt(found -> Math.max(1, Integer.parseInt(found.group(1))))
-                .reduce(1, (earlier, later) -> later);
+                .reduce(1, (_, later) -> later);
     }
 
     /** Updates the addresses of {@code host}. They stay as they are if DNS is slow or broken, which is not the fault of the instance. */
@@ -140,7 +140,7 @@ final class Lookups {
             host.addresses = listed;
             return Future.succeededFuture();
         }
-        Lookup lookup = open.computeIfAbsent(name, none -> new Lookup());
+        Lookup lookup = open.computeIfAbsent(name, _ -> new Lookup());
         boolean isNew = lookup.hosts.isEmpty();
         lookup.hosts.add(host);
         if (isNew) {
@@ -160,7 +160,7 @@ final class Lookups {
         Future<Void> waited = refresh(host);
         Lookup lookup = open.get(name.toLowerCase(Locale.ROOT));
         return (lookup == null ? waited : lookup.ended.future())
-                .map(done -> Objects.requireNonNullElse(host.addresses, List.of()));
+                .map(_ -> Objects.requireNonNullElse(host.addresses, List.of()));
     }
 
     /** One lookup serves all instances on a host, so that a slow DNS server does not pile them up. */
@@ -253,7 +253,7 @@ final class Lookups {
                         .resolvedAddressTypes(ResolvedAddressTypes.IPV4_PREFERRED)
                         .completeOncePreferredResolved(false)
                         // Netty would never read the file again.
-                        .hostsFileEntriesResolver((any, types) -> null)
+                        .hostsFileEntriesResolver((_, _) -> null)
                         // Its cache can have the IPv6 addresses of a host without the others.
                         .resolveCache(NoopDnsCache.INSTANCE)
                         .cnameCache(NoopDnsCnameCache.INSTANCE)

@@ -51,8 +51,8 @@ final class Probe extends ChannelInboundHandlerAdapter {
         }
         channel.config().setConnectTimeoutMillis(0);
         loop.register(channel);
-        outcome.future().onComplete(over -> close(channel));
-        attempt.onComplete(over -> close(channel));
+        outcome.future().onComplete(_ -> close(channel));
+        attempt.onComplete(_ -> close(channel));
         channel.connect(new InetSocketAddress(address, (int) check.get(Amount.PORT)))
                 .addListener(connected -> {
                     if (!connected.isSuccess()) {

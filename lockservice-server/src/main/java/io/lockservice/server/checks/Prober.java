@@ -102,7 +102,7 @@ final class Prober {
             host.forget();
         }
         return lookups.refresh(host)
-                .compose(found -> {
+                .compose(_ -> {
                     // The attempt connects to these very addresses, so a second DNS reply cannot lead elsewhere.
                     List<InetAddress> addresses = addresses(host);
                     if (addresses.isEmpty() || !mayOpen.test(addresses.size())) {

@@ -82,7 +82,7 @@ final class StatusWrites {
         isRefused = reply instanceof Reply.Failed;
         if (reply instanceof Reply.Transacted done
                 && done.succeeded()
-                && write.then().get(0) instanceof Request.DeleteNode delete
+                && write.then().getFirst() instanceof Request.DeleteNode delete
                 && InstanceMark.of(delete.name()) == null) {
             LOG.log(Level.INFO, "removed {0}, because it was down for longer than its removeAfterMs", delete.name());
         }

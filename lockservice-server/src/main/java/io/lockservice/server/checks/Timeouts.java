@@ -36,7 +36,7 @@ final class Timeouts {
             }
         });
         timers.put(timer, clockNanos + sinceBeatNanos() + MILLISECONDS.toNanos(delayMs));
-        awaited.onComplete(over -> timers.remove(timer));
+        awaited.onComplete(_ -> timers.remove(timer));
     }
 
     private long sinceBeatNanos() {

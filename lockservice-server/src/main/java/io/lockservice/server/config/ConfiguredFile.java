@@ -61,7 +61,7 @@ public record ConfiguredFile(Path path, String key, boolean isOptional) {
                     mustExist.set(true);
                     return List.of(read());
                 },
-                contents -> parse(() -> parser.apply(contents.get(0))),
+                contents -> parse(() -> parser.apply(contents.getFirst())),
                 value -> {
                     LOG.log(Level.INFO, "{0} has changed, and its new content counts from now on", path);
                     onChange.accept(value);

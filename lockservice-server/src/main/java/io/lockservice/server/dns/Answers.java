@@ -70,7 +70,7 @@ record Answers(Zones zones, RandomGenerator random, LongSupplier serial, long tt
         @Nullable
         String openAlias() {
             return !answers.isEmpty()
-                            && answers.get(answers.size() - 1) instanceof Records.Reference last
+                            && answers.getLast() instanceof Records.Reference last
                             && last.type().equals(DnsRecordType.CNAME)
                     ? last.target()
                     : null;
@@ -235,7 +235,7 @@ record Answers(Zones zones, RandomGenerator random, LongSupplier serial, long tt
         boolean hasRoom = Math.min(targets.addresses(), MAX_INSTANCES) * bytes <= source.roomBytes();
         Choice choice = hasRoom
                 ? new Choice(targets.choose(MAX_INSTANCES, random), false)
-                : choose(targets, source, each -> bytes);
+                : choose(targets, source, _ -> bytes);
         Set<ByteBuffer> seen = new HashSet<>();
         List<DnsRecord> records = new ArrayList<>();
         for (InstanceRecords each : choice.targets()) {

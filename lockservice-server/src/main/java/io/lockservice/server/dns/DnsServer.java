@@ -101,14 +101,14 @@ public final class DnsServer {
         Promise<DnsServer> started = Promise.promise();
         Context current = vertx.getOrCreateContext();
         context = current;
-        current.runOnContext(here -> tcp.listen(vertx, settings.host(), settings.port())
+        current.runOnContext(_ -> tcp.listen(vertx, settings.host(), settings.port())
                 .recover(cause -> couldNotListen("TCP", settings.port(), cause))
                 .compose(server -> {
                     actualPort = server.actualPort();
                     return udp.listen(vertx, settings.host(), actualPort)
                             .recover(cause -> couldNotListen("UDP", actualPort, cause));
                 })
-                .map(opened -> {
+                .map(_ -> {
                     queries.freshness().start(vertx);
                     return this;
                 })
@@ -128,7 +128,7 @@ public final class DnsServer {
             return Future.succeededFuture();
         }
         Promise<Void> closed = Promise.promise();
-        started.runOnContext(here -> {
+        started.runOnContext(_ -> {
             queries.close();
             Future.join(udp.close(), tcp.close()).<Void>mapEmpty().onComplete(closed);
         });
@@ -138,6 +138,6 @@ public final class DnsServer {
     private <T> Future<T> couldNotListen(String protocol, int port, Throwable cause) {
         String message =
                 ListenFailure.message(settings.host(), port, "DNS by " + protocol, String.valueOf(cause.getMessage()));
-        return close().transform(closed -> Future.failedFuture(new IOException(message, cause)));
+        return close().transform(_ -> Future.failedFuture(new IOException(message, cause)));
     }
 }

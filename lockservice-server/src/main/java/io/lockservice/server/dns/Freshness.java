@@ -100,7 +100,7 @@ final class Freshness {
     /** Starts the regular checks. */
     void start(Vertx vertx) {
         tick();
-        long timer = vertx.setTimer(restMs(), due -> start(vertx));
+        long timer = vertx.setTimer(restMs(), _ -> start(vertx));
         stopLooking = () -> vertx.cancelTimer(timer);
     }
 

@@ -85,7 +85,7 @@ final class OutsideHosts {
             return UNKNOWN;
         }
         waitingQueries++;
-        return (open == null ? lookUp(name, last) : open).andThen(found -> waitingQueries--);
+        return (open == null ? lookUp(name, last) : open).andThen(_ -> waitingQueries--);
     }
 
     /** The result for the queries. It does not wait for a slow resolver, whose answer then serves later queries. */
@@ -94,7 +94,7 @@ final class OutsideHosts {
         lookups.put(name, result.future());
         boolean isRecent = last != null && nanoClock.getAsLong() - last.untilNanos < RECENT_NANOS;
         List<InetAddress> meanwhile = last != null && isRecent ? last.addresses : List.of();
-        patience.get().onComplete(over -> result.tryComplete(meanwhile));
+        patience.get().onComplete(_ -> result.tryComplete(meanwhile));
         resolver.apply(name).otherwise(List.of()).onSuccess(found -> {
             lookups.remove(name);
             known.remove(name);

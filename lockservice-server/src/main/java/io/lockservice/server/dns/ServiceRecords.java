@@ -59,11 +59,11 @@ final class ServiceRecords {
                 each.instance().tags().stream()
                         .map(DnsLabel::of)
                         .distinct()
-                        .forEach(tag -> tagged.computeIfAbsent(tag, none -> new ArrayList<>())
+                        .forEach(tag -> tagged.computeIfAbsent(tag, _ -> new ArrayList<>())
                                 .add(target));
-                named.computeIfAbsent(target.id(), none -> new ArrayList<>()).add(target);
+                named.computeIfAbsent(target.id(), _ -> new ArrayList<>()).add(target);
                 if (isTwin) {
-                    named.computeIfAbsent(label, none -> new ArrayList<>()).add(target);
+                    named.computeIfAbsent(label, _ -> new ArrayList<>()).add(target);
                 }
             }
         }
@@ -109,7 +109,7 @@ final class ServiceRecords {
     /** The instances with the tag that has this label. {@link #NONE} if there are none. */
     ServiceRecords tagged(String label) {
         List<InstanceRecords> same = tagged.get(label);
-        return same == null ? NONE : tags.computeIfAbsent(label, first -> new ServiceRecords(same));
+        return same == null ? NONE : tags.computeIfAbsent(label, _ -> new ServiceRecords(same));
     }
 
     /** Whether a tag ends with a dot and {@code name}, as {@code v1.2} does for {@code 2}. */

@@ -37,7 +37,7 @@ final class TcpConnection {
         this.queries = queries;
         this.codec = codec;
         this.asked = asked;
-        socket.exceptionHandler(failure -> breakOff());
+        socket.exceptionHandler(_ -> breakOff());
         socket.handler(this::received);
     }
 
@@ -53,7 +53,7 @@ final class TcpConnection {
         while (!broken && isWhole()) {
             if (socket.writeQueueFull()) {
                 socket.pause();
-                socket.drainHandler(taken -> proceed());
+                socket.drainHandler(_ -> proceed());
                 return;
             }
             answer();
@@ -86,7 +86,7 @@ final class TcpConnection {
             }
             DnsQuery query = codec.query(unread.getBuffer(from, to));
             asked.accept(this);
-            queries.stream(query, address, codec).onComplete(socket::write, mistake -> breakOff());
+            queries.stream(query, address, codec).onComplete(socket::write, _ -> breakOff());
         } catch (Codec.Malformed malformed) {
             // The start of the next query is unknown.
             queries.metrics().dropped(Dropped.MALFORMED);

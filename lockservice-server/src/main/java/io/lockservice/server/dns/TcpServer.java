@@ -57,7 +57,7 @@ final class TcpServer {
         options.setReceiveBufferSize(READ_BYTES).setSendBufferSize(SENT_BYTES);
         NetServer opening = vertx.createNetServer(options);
         server = opening;
-        long timer = vertx.setPeriodic(Math.max(1, limits.idleTimeoutMs() / 4), tick -> sweep());
+        long timer = vertx.setPeriodic(Math.max(1, limits.idleTimeoutMs() / 4), _ -> sweep());
         stopSweeping = () -> vertx.cancelTimer(timer);
         return opening.connectHandler(this::opened).listen();
     }
@@ -74,7 +74,7 @@ final class TcpServer {
                 socket, String.valueOf(socket.remoteAddress(true).hostAddress()), queries, codec, this::asked);
         connections.put(connection, nanoClock.getAsLong());
         queries.metrics().connections(connections.size());
-        socket.closeHandler(closed -> {
+        socket.closeHandler(_ -> {
             connections.remove(connection);
             queries.metrics().connections(connections.size());
         });
@@ -104,6 +104,6 @@ final class TcpServer {
         NetServer open = server;
         Future<Void> closed = open == null ? Future.succeededFuture() : open.close();
         List.copyOf(connections.keySet()).forEach(TcpConnection::breakOff);
-        return closed.onComplete(done -> codec.close());
+        return closed.onComplete(_ -> codec.close());
     }
 }

@@ -50,7 +50,7 @@ final class UdpServer {
         DatagramSocket opening = vertx.createDatagramSocket(options);
         socket = opening;
         // Ignore network errors about earlier replies, mostly closed ports.
-        opening.exceptionHandler(unreachable -> {});
+        opening.exceptionHandler(_ -> {});
         opening.handler(this::received);
         return opening.listen(port, host);
     }
@@ -110,7 +110,7 @@ final class UdpServer {
     private void send(Buffer reply, Sender sender) {
         sending++;
         try {
-            sender.send(reply).onComplete(sent -> sending--);
+            sender.send(reply).onComplete(_ -> sending--);
         } catch (RuntimeException mistake) {
             sending--;
             queries.failed(mistake);
@@ -120,6 +120,6 @@ final class UdpServer {
     /** Stops answering. */
     Future<Void> close() {
         DatagramSocket open = socket;
-        return (open == null ? Future.<Void>succeededFuture() : open.close()).onComplete(done -> codec.close());
+        return (open == null ? Future.<Void>succeededFuture() : open.close()).onComplete(_ -> codec.close());
     }
 }

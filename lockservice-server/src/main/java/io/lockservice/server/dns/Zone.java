@@ -85,7 +85,7 @@ final class Zone {
 
     /** The name server for the SOA record. */
     String primary() {
-        return nameServers.isEmpty() ? apex : nameServers.get(0).name();
+        return nameServers.isEmpty() ? apex : nameServers.getFirst().name();
     }
 
     /** What {@code name} refers to. It must be in this zone and in lower case, and end with a dot. */
@@ -137,7 +137,7 @@ final class Zone {
         if (labels.isEmpty() || service.isEmpty()) {
             return named(service);
         }
-        String first = labels.get(0);
+        String first = labels.getFirst();
         if (labels.size() == 2 && last(labels).equals(DnsLabel.TAG)) {
             // HAProxy asks for SRV records only if the name begins with an underscore.
             return first.startsWith("_") ? located(service.tagged(first.substring(1))) : named(service.tagged(first));
@@ -153,7 +153,7 @@ final class Zone {
     }
 
     private static String last(List<String> labels) {
-        return labels.get(labels.size() - 1);
+        return labels.getLast();
     }
 
     private static List<String> withoutLast(List<String> labels) {

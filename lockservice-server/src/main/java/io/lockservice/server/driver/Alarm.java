@@ -33,7 +33,7 @@ final class Alarm {
         isSet = true;
         setNanos = nowNanos;
         dueNanos = nanos;
-        timer = vertx.setTimer(Math.max(1, (nanos - nowNanos + WHOLE_NANOS - 1) / WHOLE_NANOS), due -> {
+        timer = vertx.setTimer(Math.max(1, (nanos - nowNanos + WHOLE_NANOS - 1) / WHOLE_NANOS), _ -> {
             isSet = false;
             action.run();
         });

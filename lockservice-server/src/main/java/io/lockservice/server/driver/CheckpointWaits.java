@@ -71,7 +71,7 @@ final class CheckpointWaits {
         if (wanted.isEmpty()) {
             mark = null;
         }
-        wanted.computeIfAbsent(revision, first -> new ArrayList<>()).add(taken);
+        wanted.computeIfAbsent(revision, _ -> new ArrayList<>()).add(taken);
     }
 
     /** Removes a caller without calling it. */

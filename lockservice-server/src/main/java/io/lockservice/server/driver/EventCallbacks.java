@@ -36,7 +36,7 @@ final class EventCallbacks {
         if (what.recursive() && !index.containsKey(what.name())) {
             recursiveLengths.count(what.name().path(), 1);
         }
-        index.computeIfAbsent(what.name(), name -> new LinkedHashSet<>()).add(watch);
+        index.computeIfAbsent(what.name(), _ -> new LinkedHashSet<>()).add(watch);
         return () -> {
             Set<Watch> here = index.get(what.name());
             if (here != null && here.remove(watch) && here.isEmpty()) {

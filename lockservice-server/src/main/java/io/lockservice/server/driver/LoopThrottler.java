@@ -62,12 +62,12 @@ public final class LoopThrottler {
 
     /** Runs a task on {@code loop} after the delay, which may be 0, once the sockets of all clients have tried their writes. */
     public static void afterWrites(Context loop, long delayMs, Runnable task) {
-        Runnable await = () ->
-                ClientSockets.awaitTurn(loop.owner()).onComplete(written -> loop.runOnContext(here -> task.run()));
+        Runnable await =
+                () -> ClientSockets.awaitTurn(loop.owner()).onComplete(_ -> loop.runOnContext(_ -> task.run()));
         if (delayMs == 0 && loop instanceof ContextInternal own) {
             var unused = own.nettyEventLoop().schedule(await, 0, TimeUnit.NANOSECONDS);
         } else {
-            loop.owner().setTimer(Math.max(1, delayMs), due -> await.run());
+            loop.owner().setTimer(Math.max(1, delayMs), _ -> await.run());
         }
     }
 
@@ -107,7 +107,7 @@ public final class LoopThrottler {
 
     private void runBatch() {
         long now = nanoClock.getAsLong();
-        long untilNanos = now + Math.max(USUAL_NANOS, Math.min(LONGEST_NANOS, (now - plannedNanos) / 4));
+        long untilNanos = now + Math.clamp((now - plannedNanos) / 4, USUAL_NANOS, LONGEST_NANOS);
         done = 0;
         try {
             while (done < atOnce || (done < atMost && nanoClock.getAsLong() - untilNanos < 0)) {

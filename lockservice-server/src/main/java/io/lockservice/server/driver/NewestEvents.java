@@ -25,7 +25,7 @@ final class NewestEvents {
         if (othersEnd == BEFORE_FIRST_STEP) {
             othersEnd = revision;
         } else if (!events.isEmpty()) {
-            othersEnd = Math.max(othersEnd, events.get(events.size() - 1).revision());
+            othersEnd = Math.max(othersEnd, events.getLast().revision());
         }
         events = List.of();
         for (Effect effect : effects) {

@@ -17,12 +17,12 @@ public final class RevisionWaits {
 
     /** Calls {@code then} once {@code revision} or a later one is applied. */
     public void add(long revision, Runnable then) {
-        waiting.computeIfAbsent(revision, none -> new ArrayList<>(1)).add(then);
+        waiting.computeIfAbsent(revision, _ -> new ArrayList<>(1)).add(then);
     }
 
     /** Cancels a wait. */
     public void remove(long revision, Runnable then) {
-        waiting.computeIfPresent(revision, (at, all) -> all.remove(then) && all.isEmpty() ? null : all);
+        waiting.computeIfPresent(revision, (_, all) -> all.remove(then) && all.isEmpty() ? null : all);
     }
 
     /** An exception in one callback must not stop the replica. */

@@ -154,13 +154,12 @@ public final class HttpApi {
     public Future<HttpApi> start(Vertx vertx) {
         Promise<HttpApi> started = Promise.promise();
         Context context = vertx.getOrCreateContext();
-        context.runOnContext(here -> {
+        context.runOnContext(_ -> {
             HttpServer opening = vertx.createHttpServer(options());
             server = opening;
-            long sweepMs =
-                    Math.max(1, Math.min(MAX_SWEEP_MS, settings.timeouts().bodyMs() / 4));
+            long sweepMs = Math.clamp(settings.timeouts().bodyMs() / 4, 1, MAX_SWEEP_MS);
             StrictAclsWarning aclWarning = new StrictAclsWarning(admission.authenticator());
-            long timer = vertx.setPeriodic(sweepMs, tick -> {
+            long timer = vertx.setPeriodic(sweepMs, _ -> {
                 aclWarning.update(shared.replica().status());
                 bodies.sweep();
                 connections.sweep();
@@ -193,7 +192,7 @@ public final class HttpApi {
             return null;
         };
         vertx.executeBlocking(refresh)
-                .onSuccess(read -> shared.waits().sweep())
+                .onSuccess(_ -> shared.waits().sweep())
                 .onFailure(failed -> LOG.log(Level.WARNING, "could not read new tokens", failed));
     }
 
@@ -230,14 +229,14 @@ public final class HttpApi {
             return Future.succeededFuture();
         }
         Promise<Void> told = Promise.promise();
-        on.runOnContext(here -> channels.close().onComplete(told));
-        return told.future().transform(done -> open.close());
+        on.runOnContext(_ -> channels.close().onComplete(told));
+        return told.future().transform(_ -> open.close());
     }
 
     private Future<HttpApi> couldNotListen(Throwable cause) {
         String message =
                 ListenFailure.message(settings.host(), settings.port(), "HTTP", String.valueOf(cause.getMessage()));
-        return close().transform(closed -> Future.failedFuture(new IOException(message, cause)));
+        return close().transform(_ -> Future.failedFuture(new IOException(message, cause)));
     }
 
     private HttpServerOptions options() {
@@ -379,7 +378,7 @@ public final class HttpApi {
         HttpServerResponse response = request.response();
         response.putHeader(HttpHeaders.DATE, date.now());
         cors.answer(request);
-        Handler<Void> over = ended -> {
+        Handler<Void> over = _ -> {
             bodies.answered(request);
             connections.end(request.connection());
             int status = response.headWritten() ? response.getStatusCode() : HttpMetrics.NO_REPLY;

@@ -16,7 +16,7 @@ final class Https {
     private Https() {}
 
     static PortTls of(ReplicaTls tls, int maxConnections) {
-        return new PortTls(tls::forClients, toPlainHttp(), maxConnections, true, (address, why) -> {});
+        return new PortTls(tls::forClients, toPlainHttp(), maxConnections, true, (_, _) -> {});
     }
 
     /** The response to a request without TLS. It cannot go through the HTTP codec, which sees only what was decrypted. */

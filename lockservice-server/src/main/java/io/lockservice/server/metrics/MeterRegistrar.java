@@ -62,7 +62,7 @@ record MeterRegistrar(MeterRegistry meters, Tags tags) {
     Meter counter(String name, String unit, String description, DoubleSupplier value) {
         // Micrometer keeps only a weak reference to this object. The function does not need it, but it must live as
         // long as the meter.
-        return FunctionCounter.builder(name, meters, unused -> value.getAsDouble())
+        return FunctionCounter.builder(name, meters, _ -> value.getAsDouble())
                 .baseUnit(unit)
                 .description(description)
                 .tags(tags)

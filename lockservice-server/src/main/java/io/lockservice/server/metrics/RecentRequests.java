@@ -55,7 +55,7 @@ final class RecentRequests {
 
     void answered(long nanos) {
         moveOn();
-        answers.recordValue(Math.max(0, Math.min(nanos, MAX_NANOS)));
+        answers.recordValue(Math.clamp(nanos, 0, MAX_NANOS));
     }
 
     /** The intervals that are over, oldest first. */

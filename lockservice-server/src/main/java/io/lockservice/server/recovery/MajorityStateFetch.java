@@ -120,7 +120,7 @@ public final class MajorityStateFetch {
             members = before == null ? members : before.configuration();
         }
         try (SegmentedJournal journal = own.openJournal(RecoveredData.journalSettings(config), given.slot())) {
-            journal.replay(record -> {});
+            journal.replay(_ -> {});
             journal.append(List.of(new LogRecord.Installed(given.slot())));
         }
         CheckpointName name = checkpoints.take(

@@ -122,14 +122,14 @@ public final class Quarantine {
     /** The directory of an attempt that a crash interrupted, or the next new one. */
     private static Path destination(Path directory) throws IOException {
         List<Path> before = in(directory);
-        Path last = before.isEmpty() ? null : before.get(before.size() - 1);
+        Path last = before.isEmpty() ? null : before.getLast();
         return last == null || DataFile.DISTRUSTED.isIn(last) ? next(directory) : last;
     }
 
     /** The path of the next new directory, which is not created yet. */
     static Path next(Path directory) throws IOException {
         List<Path> before = in(directory);
-        int last = before.isEmpty() ? 0 : numberOf(before.get(before.size() - 1));
+        int last = before.isEmpty() ? 0 : numberOf(before.getLast());
         return directory.resolve(DataFile.SET_ASIDE.fileName() + (last + 1));
     }
 

@@ -49,7 +49,7 @@ final class KnownService {
     /** The instances that everybody may read. Returns the same lists until one of them changes. */
     Listing listing() {
         if (listed == null) {
-            listed = list(name -> false);
+            listed = list(_ -> false);
         }
         return listed;
     }
@@ -134,8 +134,8 @@ final class KnownService {
     /** Sets the files of an instance as of {@code revision}. This counts as a change even if they equal the old ones. */
     void put(Name name, InstanceFiles now, long revision) {
         Registered shown = now.shown(name.leaf());
-        files.compute(name, (same, old) -> now.equals(InstanceFiles.NONE) ? null : now);
-        instances.compute(name, (same, old) -> shown);
+        files.compute(name, (_, _) -> now.equals(InstanceFiles.NONE) ? null : now);
+        instances.compute(name, (_, _) -> shown);
         if (restricted != null) {
             restricted.remove(name);
             if (shown != null && !isForAll.test(name)) {

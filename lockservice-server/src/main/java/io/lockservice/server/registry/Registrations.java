@@ -87,7 +87,7 @@ final class Registrations {
      */
     void put(Name instance, InstanceFiles now, long revision) {
         Name name = service(instance);
-        KnownService service = services.computeIfAbsent(name, none -> new KnownService(forgottenRevision, isForAll));
+        KnownService service = services.computeIfAbsent(name, _ -> new KnownService(forgottenRevision, isForAll));
         unchecked += (now.isUnchecked() ? 1 : 0) - (files(instance).isUnchecked() ? 1 : 0);
         service.put(instance, now, revision);
         if (service.files().isEmpty()) {

@@ -42,7 +42,7 @@ final class ServiceLabels {
     String update(Name service, boolean exists) {
         String label = labelOf.apply(service.leaf());
         if (!label.equals(service.leaf())) {
-            Set<Name> names = converted.computeIfAbsent(label, none -> new HashSet<>());
+            Set<Name> names = converted.computeIfAbsent(label, _ -> new HashSet<>());
             if (exists) {
                 names.add(service);
             } else {
@@ -80,7 +80,7 @@ final class ServiceLabels {
                 .sorted(Claim.BEST_FIRST)
                 .map(Claim::service)
                 .toList();
-        Name owner = ranked.get(0);
+        Name owner = ranked.getFirst();
         return ranked.stream()
                 .filter(each -> each.equals(owner) || state.hasOnlyWritersOf(each, owner))
                 .toList();

@@ -46,8 +46,8 @@ public final class ServiceView {
     private final EmptiedServices emptied = new EmptiedServices(System::nanoTime);
     private final RecentEntries<StatusChange> history = new RecentEntries<>(HISTORY_BYTES);
     private final RecentEntries<Departure> departures = new RecentEntries<>(HISTORY_BYTES);
-    private Follower follower = (instances, isAll) -> {};
-    private Listener listener = (instance, change, now) -> {};
+    private Follower follower = (_, _) -> {};
+    private Listener listener = (_, _, _) -> {};
     private volatile int unchecked;
     private @Nullable Registrations registrations;
 
@@ -272,7 +272,7 @@ public final class ServiceView {
     }
 
     private Registrations known() {
-        return registrations == null ? new Registrations(state, instance -> false) : registrations;
+        return registrations == null ? new Registrations(state, _ -> false) : registrations;
     }
 
     /**
@@ -282,7 +282,7 @@ public final class ServiceView {
      */
     public Runnable watch(String service, Runnable changed) {
         Name name = root.child(service);
-        watchers.computeIfAbsent(name, none -> new LinkedHashSet<>()).add(changed);
+        watchers.computeIfAbsent(name, _ -> new LinkedHashSet<>()).add(changed);
         return () -> {
             Set<Runnable> here = watchers.get(name);
             if (here != null && here.remove(changed) && here.isEmpty()) {
@@ -387,7 +387,7 @@ public final class ServiceView {
             if (next == null) {
                 loaded(into);
             } else {
-                context.runOnContext(later -> load(into, next));
+                context.runOnContext(_ -> load(into, next));
             }
         });
     }
@@ -414,7 +414,7 @@ public final class ServiceView {
         } catch (RuntimeException broken) {
             LOG.log(System.Logger.Level.ERROR, "reading all services again after a failure", broken);
             Registrations next = beginLoading();
-            context.owner().setTimer(RETRY_MS, due -> load(next, ""));
+            context.owner().setTimer(RETRY_MS, _ -> load(next, ""));
         }
     }
 
@@ -434,7 +434,7 @@ public final class ServiceView {
     private void reached() {
         seenRevision = state.revision();
         if (waits.isAnyDue(seenRevision)) {
-            context.runOnContext(later -> waits.reached(seenRevision));
+            context.runOnContext(_ -> waits.reached(seenRevision));
         }
     }
 
@@ -442,7 +442,7 @@ public final class ServiceView {
     private void tell(Collection<Name> services) {
         for (Name service : services) {
             if (watchers.containsKey(service)) {
-                context.runOnContext(later ->
+                context.runOnContext(_ ->
                         List.copyOf(watchers.getOrDefault(service, Set.of())).forEach(Runnable::run));
             }
         }

@@ -75,7 +75,7 @@ public final class AclReport {
         lags |= !isCurrent;
         exposedCount += znodes.size();
         if (firstExposed == null && !znodes.isEmpty()) {
-            firstExposed = znodes.get(0);
+            firstExposed = znodes.getFirst();
         }
     }
 

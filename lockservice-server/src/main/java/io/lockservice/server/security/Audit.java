@@ -14,7 +14,7 @@ public interface Audit {
     String UNKNOWN = "unknown";
 
     /** Records nothing. */
-    Audit NONE = (who, from, what, outcome, trace) -> {};
+    Audit NONE = (_, _, _, _, _) -> {};
 
     /**
      * Records a refusal, or an action that the replica does by itself.
@@ -47,7 +47,7 @@ public interface Audit {
     /** A call that was announced. */
     interface Expected {
         /** A call of which nothing will be recorded. */
-        Expected NOTHING = reply -> {};
+        Expected NOTHING = _ -> {};
 
         /** The call is over. {@code reply} is null if its client no longer waits. */
         void ended(@Nullable Reply reply);

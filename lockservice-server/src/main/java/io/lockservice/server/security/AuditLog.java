@@ -47,8 +47,13 @@ public final class AuditLog implements AutoCloseable {
     private final int replica;
     private final long fileBytes;
     private final InstantSource clock;
-    private final ThreadPoolExecutor writer =
-            new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), AuditLog::thread);
+    private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().daemon().name("audit").factory());
     private long second;
     private int refusalsInSecond;
     private int leftOut;
@@ -92,12 +97,6 @@ public final class AuditLog implements AutoCloseable {
         // A replica that cannot open its audit log does not start.
         log.changes.size();
         return log;
-    }
-
-    private static Thread thread(Runnable task) {
-        Thread thread = new Thread(task, "audit");
-        thread.setDaemon(true);
-        return thread;
     }
 
     private static boolean isRefusal(String outcome) {

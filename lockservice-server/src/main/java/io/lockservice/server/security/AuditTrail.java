@@ -187,7 +187,7 @@ public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
     private void record(Author author, List<AuditDescription> actions, Applied applied) {
         long revision = applied.events().isEmpty()
                 ? state.revision()
-                : applied.events().get(0).revision();
+                : applied.events().getFirst().revision();
         log.record(
                 author,
                 actions.stream().map(each -> each.with("revision", revision)).toList(),

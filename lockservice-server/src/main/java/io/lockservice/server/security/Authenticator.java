@@ -367,7 +367,7 @@ public final class Authenticator {
             if (wrong != null) {
                 throw refused("the common name of the client certificate " + wrong, isHttp);
             }
-            long endMs = chain.get(0).getNotAfter().toInstant().toEpochMilli();
+            long endMs = chain.getFirst().getNotAfter().toInstant().toEpochMilli();
             known = new Identity(name, rules.operators().contains(name), Credentials.CERTIFICATE, endMs, "", chain);
             if (isHttp) {
                 connection.putValue(KNOWN, known);

@@ -70,8 +70,10 @@ final class FetchedKeys {
         } catch (IOException | IllegalArgumentException damaged) {
             LOG.log(Level.WARNING, "{0} cannot be read, so JWTs need a fetch from {1} first", file, address);
         }
-        thread = new Thread(() -> run(file), "keys-of-" + address.getHost());
-        thread.setDaemon(true);
+        thread = Thread.ofPlatform()
+                .daemon()
+                .name("keys-of-" + address.getHost())
+                .unstarted(() -> run(file));
         thread.start();
     }
 

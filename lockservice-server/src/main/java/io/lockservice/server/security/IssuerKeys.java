@@ -138,7 +138,7 @@ record IssuerKeys(List<IssuerKey> usable, List<String> leftOut) {
         if (text(jwk, "n") == null && text(jwk, "x") == null) {
             @Nullable List<String> chain = JSONObjectUtils.getStringList(jwk, "x5c");
             if (chain != null && !chain.isEmpty()) {
-                return new Pem.Block(Pem.CERTIFICATE, chain.get(0)).publicKey();
+                return new Pem.Block(Pem.CERTIFICATE, chain.getFirst()).publicKey();
             }
         }
         Map<String, Object> plain = new HashMap<>(jwk);

@@ -219,8 +219,8 @@ final class Jwts {
         Map<String, Object> checked = new HashMap<>(payload);
         checked.keySet().retainAll(CHECKED_CLAIMS);
         // Nimbus converts seconds to milliseconds, and does not notice an overflow.
-        checked.replaceAll((claim, value) -> value instanceof Number time
-                ? (Object) Math.max(-MAX_SECONDS, Math.min(MAX_SECONDS, time.longValue()))
+        checked.replaceAll((_, value) -> value instanceof Number time
+                ? (Object) Math.clamp(time.longValue(), -MAX_SECONDS, MAX_SECONDS)
                 : value);
         try {
             return JWTClaimsSet.parse(checked);

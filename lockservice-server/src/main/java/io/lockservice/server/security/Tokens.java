@@ -19,7 +19,7 @@ record Tokens(List<StaticToken> all, Map<String, String> principals) {
                 all,
                 all.stream()
                         .collect(Collectors.toUnmodifiableMap(
-                                StaticToken::hash, StaticToken::principal, (earlier, later) -> later)));
+                                StaticToken::hash, StaticToken::principal, (_, later) -> later)));
     }
 
     /** The line for the token with this hash, or null. Takes the same time for each token. */

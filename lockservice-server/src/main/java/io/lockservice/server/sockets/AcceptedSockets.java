@@ -36,7 +36,7 @@ public final class AcceptedSockets {
             return false;
         }
         open.add(socket);
-        socket.closeFuture().addListener(closed -> open.remove(socket));
+        socket.closeFuture().addListener(_ -> open.remove(socket));
         return true;
     }
 }

@@ -93,7 +93,7 @@ public final class ClientSockets {
 
     private List<SocketLoop> loops(ContextInternal replica) {
         if (loops.isEmpty()) {
-            loops = IntStream.range(0, Math.max(1, Math.min(MAX_LOOPS, loopCount)))
+            loops = IntStream.range(0, Math.clamp(loopCount, 1, MAX_LOOPS))
                     .mapToObj(number -> SocketLoop.open(number, sockets, replica.nettyEventLoop()))
                     .toList();
             replica.owner()

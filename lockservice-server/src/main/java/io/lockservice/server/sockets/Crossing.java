@@ -40,7 +40,7 @@ final class Crossing {
     Crossing(EventLoop from, EventLoop to) {
         this.from = from;
         this.to = (SingleThreadEventLoop) to;
-        to.terminationFuture().addListener(ended -> {
+        to.terminationFuture().addListener(_ -> {
             begun.forEachRemaining(Crossing::drop);
             dropBatches();
         });

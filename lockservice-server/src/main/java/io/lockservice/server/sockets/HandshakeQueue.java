@@ -103,7 +103,7 @@ final class HandshakeQueue {
     /** Counts a handshake as unanswered until the result is cancelled. */
     Future<?> awaitAnswer() {
         unanswered++;
-        return loop.schedule(() -> {}, ANSWER_MS, TimeUnit.MILLISECONDS).addListener(over -> {
+        return loop.schedule(() -> {}, ANSWER_MS, TimeUnit.MILLISECONDS).addListener(_ -> {
             unanswered--;
             plan();
         });

@@ -93,7 +93,7 @@ final class PortListener extends ChannelInboundHandlerAdapter {
         if (onlyHandshakes) {
             SocketMove move = new SocketMove(socket, loop);
             socket.pipeline().addLast(move);
-            return session -> move.begin(this::serve);
+            return _ -> move.begin(this::serve);
         }
         SocketEnd end = new SocketEnd(socket, loop);
         socket.pipeline().addLast(end);

@@ -114,7 +114,7 @@ final class SocketEnd extends ChannelInboundHandlerAdapter {
         socket.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         if (socket.isOpen()) {
             var late = loop.thread().schedule(this::cutOff, LINGER_SECONDS, TimeUnit.SECONDS);
-            socket.closeFuture().addListener(closed -> late.cancel(false));
+            socket.closeFuture().addListener(_ -> late.cancel(false));
         }
     }
 

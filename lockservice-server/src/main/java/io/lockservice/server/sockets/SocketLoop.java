@@ -78,7 +78,7 @@ record SocketLoop(
     /** Writes the last replies, closes all sockets and stops the threads. Call it on the replica's loop. */
     Future<Void> close() {
         Promise<Void> ended = Promise.promise();
-        toSockets.add(() -> thread.shutdownGracefully(0, 1, TimeUnit.SECONDS).addListener(done -> {
+        toSockets.add(() -> thread.shutdownGracefully(0, 1, TimeUnit.SECONDS).addListener(_ -> {
             handshakes.close();
             plain.close();
             ended.complete();

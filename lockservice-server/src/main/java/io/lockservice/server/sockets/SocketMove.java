@@ -33,7 +33,7 @@ final class SocketMove extends ChannelInboundHandlerAdapter {
 
     /** {@code server} gets the socket on the replica's loop, and says whether it has taken it. */
     void begin(Predicate<Channel> server) {
-        socket.deregister().addListener(left -> {
+        socket.deregister().addListener(_ -> {
             if (socket.isOpen()) {
                 loop.handOver(() -> arrive(server));
             }

@@ -161,13 +161,13 @@ public record DirectoryIdentity(
     static DirectoryIdentity decode(byte[] bytes, String file) {
         String text = new String(bytes, StandardCharsets.UTF_8);
         List<String> lines = text.lines().toList();
-        String crcKey = KEYS.get(KEYS.size() - 1);
+        String crcKey = KEYS.getLast();
         int crcLine = text.lastIndexOf(crcKey);
         // Check this before the format, so that a damaged digit is not mistaken for another format.
-        if (crcLine < 0 || !lines.get(lines.size() - 1).equals(crcKey + crc(text.substring(0, crcLine)))) {
+        if (crcLine < 0 || !lines.getLast().equals(crcKey + crc(text.substring(0, crcLine)))) {
             throw damaged(file);
         }
-        refuseOtherFormat(lines.get(0), file);
+        refuseOtherFormat(lines.getFirst(), file);
         if (lines.size() != KEYS.size() + 1) {
             throw damaged(file);
         }

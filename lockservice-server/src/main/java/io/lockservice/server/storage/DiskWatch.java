@@ -1,7 +1,5 @@
 package io.lockservice.server.storage;
 
-import static io.lockservice.server.storage.files.StorageThreads.daemon;
-
 import io.lockservice.log.DiskSpace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -98,7 +96,7 @@ public final class DiskWatch implements AutoCloseable {
         this.callbacks = callbacks;
         this.told = told;
         this.toldSpare = toldSpare;
-        this.thread = daemon(this::run, "disk-" + name);
+        this.thread = Thread.ofPlatform().daemon().name("disk-" + name).unstarted(this::run);
     }
 
     /** Starts the regular checks. */
@@ -134,7 +132,7 @@ public final class DiskWatch implements AutoCloseable {
             }
             become(spaceWith(freeBytes, neededBytes), freeBytes, neededBytes);
             long lastsMs = room == DiskSpace.ENOUGH ? (freeBytes - neededBytes) / MAX_BYTES_PER_MS : 0;
-            nextMs = Math.max(POLL_INTERVAL_MS, Math.min(LONGEST_MS, lastsMs));
+            nextMs = Math.clamp(lastsMs, POLL_INTERVAL_MS, LONGEST_MS);
         } catch (IOException | UncheckedIOException failed) {
             LOG.log(Level.WARNING, "{0}: could not read the free space of its disk: {1}", name, failed);
         }

@@ -82,7 +82,7 @@ public record Verification(List<String> lines, boolean isSound) {
                     mark(this::good, "the state differs from that of the majority; the next start replaces it");
                 // The replica does not depend on what these contain.
                 case LOCK, CLOSED_BY_DEFAULT, AUDIT, ISSUER_KEYS, PAST, SET_ASIDE, STATE_OF_OTHERS, EARLIER_RELEASE ->
-                    file -> {};
+                    _ -> {};
             };
         }
 

@@ -53,7 +53,7 @@ final class BusHandler extends SslHandler {
                     chain = CommonName.chainOfPeer(engine().getSession());
                     Runnable again = () -> context.executor().execute(() -> check(context));
                     checks.add(again);
-                    context.channel().closeFuture().addListener(closed -> checks.remove(again));
+                    context.channel().closeFuture().addListener(_ -> checks.remove(again));
                     check(context);
                 }
             });

@@ -57,7 +57,7 @@ record Certificates(X509ExtendedKeyManager key, List<Link> path, X509ExtendedTru
      */
     static Certificates of(List<byte[]> contents, Tls tls, int replicaId) {
         List<X509Certificate> chain = tls.certificateFile().parse(() -> new Pem(contents.get(0)).certificates());
-        X509Certificate own = chain.get(0);
+        X509Certificate own = chain.getFirst();
         PrivateKey key = tls.keyFile()
                 .parse(() ->
                         new Pem(contents.get(1)).keyOf(own, tls.certificate().toString()));
@@ -92,7 +92,7 @@ record Certificates(X509ExtendedKeyManager key, List<Link> path, X509ExtendedTru
     /** Leaves out what the replica does not depend on, such as a former CA. */
     private static List<Link> path(List<X509Certificate> chain, List<X509Certificate> authorities, Tls tls) {
         List<Link> path = new ArrayList<>();
-        Optional<Link> next = Optional.of(new Link(chain.get(0), tls.certificate()));
+        Optional<Link> next = Optional.of(new Link(chain.getFirst(), tls.certificate()));
         while (next.isPresent() && !path.contains(next.get())) {
             path.add(next.get());
             X509Certificate last = next.get().certificate();

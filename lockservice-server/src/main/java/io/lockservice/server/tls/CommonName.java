@@ -27,7 +27,7 @@ public final class CommonName {
      */
     public static @Nullable String ofPeer(@Nullable SSLSession session) {
         List<X509Certificate> chain = session == null ? List.of() : chainOfPeer(session);
-        return chain.isEmpty() ? null : of(chain.get(0));
+        return chain.isEmpty() ? null : of(chain.getFirst());
     }
 
     /** The certificates that the other end of a connection has sent, its own first. Empty if it has sent none. */
@@ -54,7 +54,7 @@ public final class CommonName {
         } catch (NamingException unreadable) {
             return null;
         }
-        return names.size() == 1 && names.get(0) instanceof String only && !only.isBlank() ? only : null;
+        return names.size() == 1 && names.getFirst() instanceof String only && !only.isBlank() ? only : null;
     }
 
     static boolean isReplica(String name) {

@@ -25,8 +25,7 @@ final class ConnectedReplicas {
                 open.merge(name, 1, Integer::sum);
                 connection
                         .closeFuture()
-                        .addListener(
-                                closed -> open.computeIfPresent(name, (same, count) -> count == 1 ? null : count - 1));
+                        .addListener(_ -> open.computeIfPresent(name, (_, count) -> count == 1 ? null : count - 1));
             }
         });
     }

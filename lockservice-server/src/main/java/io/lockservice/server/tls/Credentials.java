@@ -51,7 +51,7 @@ record Credentials(
         X509ExtendedTrustManager authority = certificates.authority();
         X509ExtendedTrustManager replicas = files.http() ? new ReplicaTrustManager(authority) : authority;
         SslProvider engine =
-                Engines.of(files, certificates.path().get(0).certificate().getPublicKey());
+                Engines.of(files, certificates.path().getFirst().certificate().getPublicKey());
         try {
             return new Credentials(
                     certificates.path(),

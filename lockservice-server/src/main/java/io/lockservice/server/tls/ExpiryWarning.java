@@ -34,7 +34,7 @@ final class ExpiryWarning {
             if (endsSoon(link.certificate(), now) && silentUntil.putIfAbsent(link, now.plus(PAUSE)) == null) {
                 LOG.log(
                         Level.WARNING,
-                        link.equals(path.get(0))
+                        link.equals(path.getFirst())
                                 ? "replica {0}: its certificate expires at {1}. Replace {2} and its key; a restart is not needed"
                                 : "replica {0}: its certificate depends on that of {3}, which expires at {1}. Replace that one in"
                                         + " {2}; a restart is not needed",

@@ -69,7 +69,7 @@ public final class ReplicaTls {
                         replicaId,
                         problem));
         this.authorities = current.value().authorities();
-        this.withdrawn = files.withdrawnFile().watch(RevocationList::parse, changed -> {
+        this.withdrawn = files.withdrawnFile().watch(RevocationList::parse, _ -> {
             logRevoked();
             warnIfRevoked();
             connectionChecks.forEach(Runnable::run);
@@ -105,7 +105,7 @@ public final class ReplicaTls {
 
         // Unordered, so that a file system that hangs holds up nothing else.
         vertx.setPeriodic(
-                POLL_INTERVAL_MS, timer -> vertx.executeBlocking(Executors.callable(this::refreshIfChanged), false));
+                POLL_INTERVAL_MS, _ -> vertx.executeBlocking(Executors.callable(this::refreshIfChanged), false));
     }
 
     /** Uses the files if they have changed. If they are wrong, keeps the earlier certificates and logs why. Then checks the connections. */
@@ -154,7 +154,7 @@ public final class ReplicaTls {
             return null;
         } else if (isRevoked(chain)) {
             return "was revoked";
-        } else if (chain.get(0).getNotAfter().toInstant().toEpochMilli() <= unixMs) {
+        } else if (chain.getFirst().getNotAfter().toInstant().toEpochMilli() <= unixMs) {
             return "has expired";
         }
         return changed != null && changed.refuses(chain) ? "is no longer from a CA in tls.authority" : null;

@@ -69,7 +69,9 @@ record RevocationList(Set<PublicKey> keys, List<X509CRL> lists) {
      * file of a client also appends the intermediate certificates in it, and does not mean to revoke the intermediates.
      */
     boolean contains(List<X509Certificate> chain) {
-        if (!keys.isEmpty() && !chain.isEmpty() && keys.contains(chain.get(0).getPublicKey())) {
+        if (!keys.isEmpty()
+                && !chain.isEmpty()
+                && keys.contains(chain.getFirst().getPublicKey())) {
             return true;
         }
         return !lists.isEmpty()

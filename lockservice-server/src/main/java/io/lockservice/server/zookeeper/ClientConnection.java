@@ -121,7 +121,7 @@ final class ClientConnection implements Drainable {
                 .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 1024, READ_BYTES).maxMessagesPerRead(2));
         socket.handler(bytes -> guard(() -> read(rest == null ? bytes : rest.appendBuffer(bytes))));
         socket.exceptionHandler(cause -> close(broken(cause)));
-        socket.closeHandler(closed -> close(Disconnect.byClient()));
+        socket.closeHandler(_ -> close(Disconnect.byClient()));
     }
 
     /** A client that ends without closing its socket leaves by a reset. */
@@ -174,11 +174,11 @@ final class ClientConnection implements Drainable {
     private boolean beginFrame(int length) {
         String answer = handshake == null ? server.answer(length, caller) : null;
         if (answer != null) {
-            socket.handler(lineEnd -> {});
+            socket.handler(_ -> {});
             out.add(Buffer.buffer(answer));
             out.flush();
             // A list of clients may be longer than the socket takes at once.
-            socket.write(Buffer.buffer()).onComplete(sent -> close(Disconnect.byClient()));
+            socket.write(Buffer.buffer()).onComplete(_ -> close(Disconnect.byClient()));
             return false;
         } else if (handshake == null && (length < 0 || length > MAX_FIRST_BYTES)) {
             throw new Disconnect(
@@ -423,7 +423,7 @@ final class ClientConnection implements Drainable {
         // Vert.x passes on its queue. Then it would wait until the client has read everything, which it may never do.
         socket.close();
         netty().flush();
-        netty().pipeline().firstContext().close().addListener(closed -> {});
+        netty().pipeline().firstContext().close().addListener(_ -> {});
         server.closed(this, session);
     }
 

@@ -76,7 +76,7 @@ final class ConnectionWaits {
     /** Runs {@code next}, which lists this many names, at once or in a later turn of the event loop. */
     void inTurn(int names, Runnable next) {
         Wait wait = begin();
-        Runnable leave = port.turns().add(caller.tenant(), names, waitedNanos -> end(wait, next));
+        Runnable leave = port.turns().add(caller.tenant(), names, _ -> end(wait, next));
         if (leave != null) {
             wait.giveUp = leave;
         }
@@ -91,7 +91,7 @@ final class ConnectionWaits {
 
     void after(long delayMs, Runnable next) {
         Wait wait = begin();
-        long timer = port.vertx().setTimer(delayMs, due -> end(wait, next));
+        long timer = port.vertx().setTimer(delayMs, _ -> end(wait, next));
         wait.giveUp = () -> port.vertx().cancelTimer(timer);
     }
 
@@ -118,6 +118,6 @@ final class ConnectionWaits {
         List<Wait> all = List.copyOf(waits);
         waits.clear();
         // Not at once, because the replica may be going through its own list of these waits.
-        port.vertx().runOnContext(later -> all.forEach(wait -> wait.giveUp.run()));
+        port.vertx().runOnContext(_ -> all.forEach(wait -> wait.giveUp.run()));
     }
 }

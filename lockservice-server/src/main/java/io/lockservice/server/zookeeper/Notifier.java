@@ -120,7 +120,7 @@ final class Notifier {
         }
         isBusy = !isCurrent() || !told.isEmpty() || !waiting.isEmpty();
         if (isBusy) {
-            vertx.setTimer(1, due -> work());
+            vertx.setTimer(1, _ -> work());
         }
     }
 

@@ -98,7 +98,7 @@ final class ReplyBuffer {
             gathered.add(Buffer.buffer(frame.length()));
             more += WRITE_BYTES;
         }
-        gathered.get(gathered.size() - 1).appendBuffer(frame);
+        gathered.getLast().appendBuffer(frame);
         if (!isFull() && bytes + more >= FULL_BYTES) {
             progressNanos = System.nanoTime();
         }
@@ -151,12 +151,12 @@ final class ReplyBuffer {
         int length = frames.length() + WRITE_BYTES;
         int at = 0;
         for (; frames.length() - at > ReplyQueue.PART_BYTES; at += ReplyQueue.PART_BYTES) {
-            socket.write(frames.slice(at, at + ReplyQueue.PART_BYTES)).onSuccess(written -> {
+            socket.write(frames.slice(at, at + ReplyQueue.PART_BYTES)).onSuccess(_ -> {
                 progressNanos = System.nanoTime();
                 room.sent(0);
             });
         }
-        socket.write(at == 0 ? frames : frames.slice(at, frames.length())).onSuccess(written -> {
+        socket.write(at == 0 ? frames : frames.slice(at, frames.length())).onSuccess(_ -> {
             boolean wasFull = isFull();
             bytes -= length;
             room.sent(length);
@@ -164,7 +164,7 @@ final class ReplyBuffer {
                 progressNanos = System.nanoTime();
             } else if (wasFull) {
                 // A later turn, so that one client with many reads does not keep the event loop.
-                port.vertx().runOnContext(later -> onRoom.run());
+                port.vertx().runOnContext(_ -> onRoom.run());
             }
             next.run();
         });

@@ -402,7 +402,7 @@ final class RequestPipeline {
                     Input.Called.NO_ORDERING_KEY,
                     lease.timeoutMs(),
                     Input.Called.LINEARIZABLE,
-                    answer -> {});
+                    _ -> {});
         }
     }
 

@@ -79,7 +79,7 @@ final class WatchManager {
                 recursiveLengths.count(path, 1);
             }
             paths.merge(path, kind, (had, more) -> had | more);
-            watchers.computeIfAbsent(new Watched(path, kind), first -> new LinkedHashSet<>(2))
+            watchers.computeIfAbsent(new Watched(path, kind), _ -> new LinkedHashSet<>(2))
                     .add(this);
         }
 
@@ -104,7 +104,7 @@ final class WatchManager {
             for (int kind = DATA; kind <= RECURSIVE; kind <<= 1) {
                 if ((had & kinds & kind) != 0) {
                     watchers.computeIfPresent(
-                            new Watched(path, kind), (same, all) -> all.remove(this) && all.isEmpty() ? null : all);
+                            new Watched(path, kind), (_, all) -> all.remove(this) && all.isEmpty() ? null : all);
                 }
             }
             if ((had & kinds & RECURSIVE) != 0) {

@@ -171,9 +171,9 @@ public final class ZooKeeperPort {
                 ? null
                 : new PortTls(options.tls(), "this port needs TLS\n", handshakes, false, this::handshakeFailed);
         return listen(options.listening(), tls)
-                .compose(first -> options.plainPort() == 0 ? Future.<Void>succeededFuture() : listen(plain, null))
-                .compose(all -> {
-                    long timer = port.vertx().setPeriodic(SWEEP_MS, due -> sweep());
+                .compose(_ -> options.plainPort() == 0 ? Future.<Void>succeededFuture() : listen(plain, null))
+                .compose(_ -> {
+                    long timer = port.vertx().setPeriodic(SWEEP_MS, _ -> sweep());
                     // The events of other names move the notifier on too. Otherwise the cell could drop those at its
                     // position.
                     Runnable unwatch = port.replica()
@@ -196,7 +196,7 @@ public final class ZooKeeperPort {
                 .recover(cause -> {
                     String message = ListenFailure.message(
                             at.getHost(), at.getPort(), "ZooKeeper clients", String.valueOf(cause.getMessage()));
-                    return close().transform(closed -> Future.failedFuture(new IOException(message, cause)));
+                    return close().transform(_ -> Future.failedFuture(new IOException(message, cause)));
                 });
     }
 
@@ -281,7 +281,7 @@ public final class ZooKeeperPort {
 
     /** The port on which the server listens. Valid only after {@link #start} has succeeded. */
     public int actualPort() {
-        return servers.get(0).actualPort();
+        return servers.getFirst().actualPort();
     }
 
     /** The open connections. */
@@ -292,7 +292,7 @@ public final class ZooKeeperPort {
     /** Closes the port and all connections. Their sessions go on at other replicas. */
     public Future<Void> close() {
         Promise<Void> closed = Promise.promise();
-        context.runOnContext(here -> {
+        context.runOnContext(_ -> {
             stopWaiting.run();
             closeAll(stopping());
             port.log().endPeriods(true);

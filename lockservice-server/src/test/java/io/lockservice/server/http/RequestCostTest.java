@@ -47,7 +47,7 @@ final class RequestCostTest extends ResourceTest {
         Reply written = new Reply.Written(file("/ls/paris/app/file", CONTENT.length), false);
         Reply read = new Reply.Node(file("/ls/paris/app/file", CONTENT.length), new Content(CONTENT));
         replica.answer(call -> {
-            eventLoop = Thread.currentThread().getId();
+            eventLoop = Thread.currentThread().threadId();
             if (call.request() instanceof Request.Acquire) {
                 return granted;
             }

@@ -49,11 +49,8 @@ public final class Etcd implements Deployment {
     private final List<Integer> http;
 
     /** Where clients complete their calls. Otherwise each would have threads of its own for that. */
-    private final ExecutorService callbacks = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "etcd callback");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService callbacks = Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("etcd callback").factory());
 
     /** A cluster of the server {@code program}. */
     public Etcd(Path program, @Nullable Certificates tls) throws IOException, InterruptedException {

@@ -72,7 +72,7 @@ final class EtcdClient implements Client {
         WatchOption options = WatchOption.builder().withCreateNotify(true).build();
         client.getWatchClient().watch(key(file), options, response -> {
             begun.complete(true);
-            response.getEvents().forEach(event -> told.run());
+            response.getEvents().forEach(_ -> told.run());
         });
         // Otherwise it could miss the next write.
         begun.get();

@@ -34,7 +34,7 @@ public enum HttpLock {
             return ask(calls, POST, port, "/v3/lease/grant", JsonObject.of("TTL", LEASE_SECONDS))
                     .map(lease -> lease.getString("ID"))
                     .compose(id -> ask(calls, POST, port, "/v3/lock/lock", JsonObject.of("name", key, "lease", id))
-                            .compose(held -> ask(calls, POST, port, "/v3/lease/revoke", JsonObject.of("ID", id))));
+                            .compose(_ -> ask(calls, POST, port, "/v3/lease/revoke", JsonObject.of("ID", id))));
         }
     },
 

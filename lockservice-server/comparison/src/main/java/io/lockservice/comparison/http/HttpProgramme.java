@@ -41,11 +41,11 @@ public record HttpProgramme(Stage stage, HttpLock lock, List<Integer> ports) {
         return Rates.of(
                 stage.cluster(),
                 seconds,
-                (times, endNanos) -> Calls.repeat(clients, i -> System.nanoTime() - endNanos < 0, i -> {
+                (times, endNanos) -> Calls.repeat(clients, _ -> System.nanoTime() - endNanos < 0, i -> {
                     String name = free.remove();
                     long beginNanos = System.nanoTime();
                     return lock.takeAndRelease(calls, ports.get(i % ports.size()), name)
-                            .andThen(ended -> {
+                            .andThen(_ -> {
                                 times.recordValue(System.nanoTime() - beginNanos);
                                 free.add(name);
                             });

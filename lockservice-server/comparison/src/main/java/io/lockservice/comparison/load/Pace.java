@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 /** When the clients of a {@link Crew} begin their operations. */
 public interface Pace {
     /** As soon as the one before is over. */
-    Pace FULL = (client, turn) -> OptionalLong.empty();
+    Pace FULL = (_, _) -> OptionalLong.empty();
 
     /**
      * When a client is to begin its operation number {@code turn}, counted from 0.

@@ -47,7 +47,7 @@ public final class Participants implements AutoCloseable {
     }
 
     private List<Participant> at(int server, int count) throws ExecutionException, InterruptedException {
-        List<Participant> connected = byServer.computeIfAbsent(server, none -> new ArrayList<>());
+        List<Participant> connected = byServer.computeIfAbsent(server, _ -> new ArrayList<>());
         Limits.checkConnections(count);
         int first = last + 1;
         last += Math.max(0, count - connected.size());

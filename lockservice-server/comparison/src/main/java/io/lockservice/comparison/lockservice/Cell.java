@@ -241,7 +241,7 @@ public final class Cell implements Deployment {
     private LockServiceClient client(int number, ClientOptions options) {
         Context loop = loops.get(number % loops.size());
         return CompletableFuture.supplyAsync(
-                        () -> LockServiceClient.connect(options), task -> loop.runOnContext(turn -> task.run()))
+                        () -> LockServiceClient.connect(options), task -> loop.runOnContext(_ -> task.run()))
                 .join();
     }
 

@@ -99,7 +99,7 @@ final class CellClient implements Client {
                         WatchOptions.node().since(written),
                         events -> events.stream()
                                 .filter(event -> event.content() != null)
-                                .forEach(event -> told.run()))
+                                .forEach(_ -> told.run()))
                 .start()
                 .await();
     }

@@ -22,7 +22,7 @@ final class LoopTime {
                 throw new IOException(tasks + " has " + loops.size() + " threads named " + NAME + " instead of one");
             }
             return Duration.ofNanos(Long.parseLong(
-                    Files.readString(loops.get(0).resolve("schedstat")).split(" ", -1)[0]));
+                    Files.readString(loops.getFirst().resolve("schedstat")).split(" ", -1)[0]));
         }
     }
 

@@ -41,7 +41,7 @@ final class ClientProgram {
 
     /** The arguments are the number of clients and the cell's URLs. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+        Thread.setDefaultUncaughtExceptionHandler((_, failure) -> {
             System.err.println("a client has failed: " + failure);
             Runtime.getRuntime().halt(1);
         });

@@ -22,7 +22,7 @@ record Pair(Spent older, Spent newer) {
     static List<List<String>> rows(String load, List<Pair> turns) {
         return List.of(
                 row(load + ": servers", turns, Spent::servers, Spent::serverCompilers),
-                row(load + ": leader's loop", turns, Spent::loop, spent -> Double.NaN),
+                row(load + ": leader's loop", turns, Spent::loop, _ -> Double.NaN),
                 row(load + ": client", turns, Spent::client, Spent::clientCompilers));
     }
 

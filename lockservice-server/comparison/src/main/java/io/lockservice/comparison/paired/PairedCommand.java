@@ -107,7 +107,7 @@ public final class PairedCommand implements Callable<Integer> {
             for (int turn = 1; turn <= turns; turn++) {
                 for (Load load : loads) {
                     turn(older, newer, load)
-                            .ifPresent(pair -> measured.computeIfAbsent(load, first -> new ArrayList<>())
+                            .ifPresent(pair -> measured.computeIfAbsent(load, _ -> new ArrayList<>())
                                     .add(pair));
                 }
             }

@@ -35,7 +35,7 @@ final class CellRegistry implements Registry {
     @Override
     public void prepare(Calls calls) {
         Calls.Json open = new Calls.Json("/v1/sessions", Map.of(), JsonObject.of("leaseMs", 3_600_000));
-        JsonObject opened = calls.send(HttpMethod.POST, httpPorts().get(0), open)
+        JsonObject opened = calls.send(HttpMethod.POST, httpPorts().getFirst(), open)
                 .await()
                 .body()
                 .toJsonObject();

@@ -63,10 +63,10 @@ record Measured(Registry registry, Cluster cluster, Calls calls, AtomicInteger c
         return Rates.of(
                 cluster,
                 seconds,
-                (times, endNanos) -> Calls.repeat(open, i -> System.nanoTime() - endNanos < 0, i -> {
+                (times, endNanos) -> Calls.repeat(open, _ -> System.nanoTime() - endNanos < 0, i -> {
                     long beginNanos = System.nanoTime();
                     return calls.get(port(i), registry.lookup(WEB))
-                            .onSuccess(reply -> times.recordValue(System.nanoTime() - beginNanos));
+                            .onSuccess(_ -> times.recordValue(System.nanoTime() - beginNanos));
                 }));
     }
 

@@ -45,7 +45,7 @@ public final class RegistryProgramme {
         try (Client client = cell.connect(0)) {
             stage.measure(Subject.LOCKS_BESIDE_CHECKS, checked -> programme.locksBeside(client, checked));
             programme.measured.deleteAll();
-            stage.measure(Subject.LOCKS_WITHOUT_CHECKS, size -> programme.locks(client));
+            stage.measure(Subject.LOCKS_WITHOUT_CHECKS, _ -> programme.locks(client));
         }
         stage.cluster().awaitPostponedWork();
         programme.checks();
@@ -60,7 +60,7 @@ public final class RegistryProgramme {
 
     /** A request for another path never gets a reply. */
     private static void answerCheck(HttpServerRequest request) {
-        request.connection().exceptionHandler(hungUp -> {});
+        request.connection().exceptionHandler(_ -> {});
         if (request.path().equals(HEALTHY)) {
             request.response().end();
         }
@@ -90,7 +90,7 @@ public final class RegistryProgramme {
         measured.awaitChecked(checked, checked);
         stage.repeat(() -> {
             stage.turns().next();
-            stage.measure(Subject.CHECKS, size -> {
+            stage.measure(Subject.CHECKS, _ -> {
                 Usage before = Usage.now(stage.cluster());
                 TimeUnit.SECONDS.sleep(Registry.CHECK_SECONDS);
                 Usage used = Usage.now(stage.cluster()).since(before);

@@ -41,7 +41,7 @@ record Tables(Summary summary) {
                 "",
                 Stream.concat(
                         all.stream().map(Product::toString),
-                        own.stream().map(each -> each == own.get(0) ? "ratio" : "ratio " + each)));
+                        own.stream().map(each -> each == own.getFirst() ? "ratio" : "ratio " + each)));
         return table(
                 titles,
                 rows.stream()

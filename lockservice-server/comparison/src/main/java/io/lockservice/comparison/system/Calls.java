@@ -67,7 +67,7 @@ public final class Calls {
     public static int repeat(int clients, IntPredicate goesOn, IntFunction<Future<?>> call) {
         AtomicInteger next = new AtomicInteger();
         Future.all(IntStream.range(0, clients)
-                        .mapToObj(client -> {
+                        .mapToObj(_ -> {
                             Promise<Void> over = Promise.promise();
                             repeat(next, goesOn, call, over);
                             return over.future();
@@ -81,9 +81,7 @@ public final class Calls {
             AtomicInteger next, IntPredicate goesOn, IntFunction<Future<?>> call, Promise<Void> over) {
         int number = next.getAndIncrement();
         if (goesOn.test(number)) {
-            call.apply(number)
-                    .onSuccess(done -> repeat(next, goesOn, call, over))
-                    .onFailure(over::fail);
+            call.apply(number).onSuccess(_ -> repeat(next, goesOn, call, over)).onFailure(over::fail);
         } else {
             over.complete();
         }

@@ -77,7 +77,7 @@ public final class Fleet implements AutoCloseable {
                 .join(this, number % deployment.servers() + 1)
                 .mapEmpty()
                 .recover(failure -> pause(failure.toString())
-                        .compose(over -> join(deployment, number + 1).mapEmpty()));
+                        .compose(_ -> join(deployment, number + 1).mapEmpty()));
     }
 
     /** How often a client had to try again, for each reason. */
@@ -96,7 +96,7 @@ public final class Fleet implements AutoCloseable {
                 .compose(socket -> Future.<Buffer>future(answer -> {
                     socket.handler(answer::tryComplete)
                             .exceptionHandler(answer::tryFail)
-                            .closeHandler(closed -> answer.tryFail("the server has closed the connection"));
+                            .closeHandler(_ -> answer.tryFail("the server has closed the connection"));
                     socket.write(message).onFailure(answer::tryFail);
                 }));
     }
@@ -131,7 +131,7 @@ public final class Fleet implements AutoCloseable {
                                 .compose(answer -> response.statusCode() / 100 == 2 && answer.length() > 0
                                         ? Future.<Void>succeededFuture()
                                         : pause("refused with status " + response.statusCode())
-                                                .compose(over -> post(to, path, headers, body)))));
+                                                .compose(_ -> post(to, path, headers, body)))));
     }
 
     @Override

@@ -22,9 +22,7 @@ public final class Turns {
     public static Turns ofThisProcess() throws IOException {
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         Turns turns = new Turns(input.readLine());
-        Thread listener = new Thread(() -> turns.listen(input), "turns");
-        listener.setDaemon(true);
-        listener.start();
+        Thread.ofPlatform().daemon().name("turns").start(() -> turns.listen(input));
         return turns;
     }
 

@@ -26,9 +26,7 @@ final class HandOver {
         for (int i = 1; i <= elections; i++) {
             Client next = site.deployment().connectCandidate(FIRST_NUMBER + i);
             CompletableFuture<Long> elected = new CompletableFuture<>();
-            Thread candidate = new Thread(() -> campaign(next, elected), "candidate");
-            candidate.setDaemon(true);
-            candidate.start();
+            Thread.ofPlatform().daemon().name("candidate").start(() -> campaign(next, elected));
             TimeUnit.MILLISECONDS.sleep(CAMPAIGN_MS);
             long beginNanos = System.nanoTime();
             leader.close();

@@ -117,7 +117,7 @@ public record Programme(Stage stage, Site site, Product product) {
     public void footprint() throws Exception {
         Instant started = Instant.now();
         stage.endTurn();
-        stage.measure(Subject.IDLE_EMPTY, size -> Footprint.measure(site.cluster(), started));
+        stage.measure(Subject.IDLE_EMPTY, _ -> Footprint.measure(site.cluster(), started));
         stage.endTurn();
         stage.measure(Subject.FILLED, files -> {
             Restart.fill(site, files);
@@ -125,7 +125,7 @@ public record Programme(Stage stage, Site site, Product product) {
         });
         Instant filled = Instant.now();
         stage.endTurnOfWrites();
-        stage.measure(Subject.IDLE_FILLED, files -> Footprint.measure(site.cluster(), filled));
+        stage.measure(Subject.IDLE_FILLED, _ -> Footprint.measure(site.cluster(), filled));
     }
 
     /** The reads of limited servers, and what a cell's page on tuning needs. */

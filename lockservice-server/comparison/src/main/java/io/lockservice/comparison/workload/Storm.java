@@ -67,7 +67,7 @@ final class Storm {
         Histogram times = new ConcurrentHistogram(3);
         long beginNanos = System.nanoTime();
         for (int number = 0; number < clients; number++) {
-            fleet.join(site.deployment(), number).onSuccess(joined -> {
+            fleet.join(site.deployment(), number).onSuccess(_ -> {
                 times.recordValue(System.nanoTime() - beginNanos);
                 outside.countDown();
             });

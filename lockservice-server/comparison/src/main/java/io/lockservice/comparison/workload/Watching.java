@@ -22,7 +22,7 @@ final class Watching {
 
     static Map<Figure, Double> measure(Site site, int watchers) throws Exception {
         List<Participant> all = site.participants().take(watchers + 1);
-        Participant writer = all.get(0);
+        Participant writer = all.getFirst();
         Phaser told = new Phaser(watchers);
         for (Participant each : all.subList(1, all.size())) {
             each.client().watch(writer.file(), told::arrive);

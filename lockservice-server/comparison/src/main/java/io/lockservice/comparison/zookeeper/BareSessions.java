@@ -59,7 +59,7 @@ final class BareSessions implements SessionGroup {
             sessions.net
                     .connect(port, "127.0.0.1")
                     .onSuccess(sessions::begin)
-                    .onFailure(refused -> sessions.lost.incrementAndGet());
+                    .onFailure(_ -> sessions.lost.incrementAndGet());
         }
         sessions.takeTurns(AT_ONCE);
         return sessions;
@@ -72,17 +72,17 @@ final class BareSessions implements SessionGroup {
     }
 
     private void begin(NetSocket socket) {
-        socket.closeHandler(closed -> {
+        socket.closeHandler(_ -> {
             if (!isClosing) {
                 lost.incrementAndGet();
             }
         });
-        socket.handler(opened -> {
+        socket.handler(_ -> {
             free.release();
-            socket.handler(pong -> {});
+            socket.handler(_ -> {});
         });
         socket.write(hello);
-        vertx.setPeriodic(leaseMs / 3, timer -> socket.write(ping));
+        vertx.setPeriodic(leaseMs / 3, _ -> socket.write(ping));
     }
 
     /** The message that opens a session. */

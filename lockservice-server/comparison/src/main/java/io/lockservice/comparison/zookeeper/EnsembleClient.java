@@ -86,15 +86,14 @@ final class EnsembleClient implements Client {
     @Override
     public CompletionStage<?> write(String file, byte[] content) {
         Answer<Stat> answer = new Answer<>();
-        zookeeper.setData(
-                "/" + file, content, -1, (status, path, context, stat) -> answer.arrived(status, path, stat), null);
+        zookeeper.setData("/" + file, content, -1, (status, path, _, stat) -> answer.arrived(status, path, stat), null);
         return answer.future;
     }
 
     /** ZooKeeper answers reads from any server. To see all earlier writes, the server must first catch up with the leader. */
     @Override
     public CompletionStage<?> read(String file) {
-        zookeeper.sync("/" + file, (status, path, context) -> {}, null);
+        zookeeper.sync("/" + file, (_, _, _) -> {}, null);
         return content("/" + file);
     }
 
@@ -124,15 +123,14 @@ final class EnsembleClient implements Client {
                 content,
                 ZooDefs.Ids.OPEN_ACL_UNSAFE,
                 mode,
-                (status, asked, context, name) -> answer.arrived(status, asked, name),
+                (status, asked, _, name) -> answer.arrived(status, asked, name),
                 null);
         return answer.future;
     }
 
     private CompletableFuture<?> content(String path) {
         Answer<byte[]> answer = new Answer<>();
-        zookeeper.getData(
-                path, false, (status, asked, context, content, stat) -> answer.arrived(status, asked, content), null);
+        zookeeper.getData(path, false, (status, asked, _, content, _) -> answer.arrived(status, asked, content), null);
         return answer.future;
     }
 

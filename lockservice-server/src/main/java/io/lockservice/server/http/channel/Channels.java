@@ -65,7 +65,7 @@ public final class Channels {
             channel = new Channel(this, socket, caller, acceptsDrain, ended);
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.ERROR, "could not open a channel", e);
-            socket.closeHandler(closed -> ended.run()).close((short) CloseCode.INTERNAL);
+            socket.closeHandler(_ -> ended.run()).close((short) CloseCode.INTERNAL);
             return;
         }
         open.add(channel);

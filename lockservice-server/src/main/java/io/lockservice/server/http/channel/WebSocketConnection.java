@@ -198,7 +198,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
         // On a slow line a whole flush takes so long that the client would seem to take nothing.
         ChannelPromise written = message.length < ReplyQueue.SMALL_BYTES
                 ? netty.voidPromise()
-                : netty.newPromise().addListener(taken -> unread.sent(0));
+                : netty.newPromise().addListener(_ -> unread.sent(0));
         // A failed write closes the connection, and the listener learns of that.
         ChannelFuture unused = netty.write(new TextWebSocketFrame(true, 0, text), written);
         if (!flushing) {
@@ -208,7 +208,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
         if (!paused && !netty.channel().isWritable()) {
             paused = true;
             netty.channel().config().setAutoRead(false);
-            netty.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(taken -> resume());
+            netty.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> resume());
         }
         unflushedBytes += message.length;
         if (unflushedBytes >= ReplyQueue.SMALL_BYTES) {
@@ -237,7 +237,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
         if (counted == 0) {
             netty.flush();
         } else {
-            netty.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> unread.sent(counted));
+            netty.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> unread.sent(counted));
         }
     }
 
@@ -293,13 +293,13 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
         begun = NONE;
         resume();
         var cut = netty.executor().schedule(this::cutOff, CLOSING_MS, TimeUnit.MILLISECONDS);
-        closed.future().onComplete(done -> cut.cancel(false));
+        closed.future().onComplete(_ -> cut.cancel(false));
         return netty.writeAndFlush(last);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext from) {
-        vertx.dispatch(gone -> {
+        vertx.dispatch(_ -> {
             open = false;
             unread.gone();
             closed.tryComplete();

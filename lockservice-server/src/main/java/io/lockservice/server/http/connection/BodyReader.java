@@ -95,7 +95,7 @@ public final class BodyReader {
         start(reading);
         if (declaredBytes > PROMPT_BYTES) {
             request.pause();
-            reading.dropTurn = turns.add(caller.tenant(), declaredBytes, waitedNanos -> request.resume());
+            reading.dropTurn = turns.add(caller.tenant(), declaredBytes, _ -> request.resume());
         }
         return reading.dropTurn != null;
     }
@@ -125,7 +125,7 @@ public final class BodyReader {
         if (request.response().ended() || request.response().closed()) {
             part.giveAll();
         } else if (part.amount() > 0) {
-            unanswered.computeIfAbsent(request, first -> new ArrayList<>(2)).add(part);
+            unanswered.computeIfAbsent(request, _ -> new ArrayList<>(2)).add(part);
         }
     }
 
@@ -139,7 +139,7 @@ public final class BodyReader {
 
     /** Discards the body of {@code request}, so that the connection can be reused. */
     void discard(HttpServerRequest request, Caller caller) {
-        Reading reading = new Reading(request, caller.share(Limit.BODY_BYTES), 0, body -> {}, problem -> {});
+        Reading reading = new Reading(request, caller.share(Limit.BODY_BYTES), 0, _ -> {}, _ -> {});
         reading.discarding = true;
         start(reading);
     }
@@ -147,8 +147,8 @@ public final class BodyReader {
     private void start(Reading reading) {
         inFlight.add(reading);
         reading.request.handler(reading::received);
-        reading.request.endHandler(end -> reading.ended());
-        reading.request.exceptionHandler(broken -> reading.broken());
+        reading.request.endHandler(_ -> reading.ended());
+        reading.request.exceptionHandler(_ -> reading.broken());
     }
 
     private final class Reading {

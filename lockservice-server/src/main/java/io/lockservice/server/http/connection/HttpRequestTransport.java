@@ -132,7 +132,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
         }
         List<String> encodings = request.headers().getAll(HttpHeaders.TRANSFER_ENCODING);
         if (encodings.size() > 1
-                || !encodings.get(0).equalsIgnoreCase("chunked")
+                || !encodings.getFirst().equalsIgnoreCase("chunked")
                 || request.headers().contains(HttpHeaders.CONTENT_LENGTH)) {
             throw unclearEnd();
         }
@@ -273,7 +273,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
         HttpConnection connection = request.connection();
         reader.onCutOff(() -> close(connection));
         reader.waits(HEAD_BYTES + bytes);
-        write.get().onComplete(done -> reader.sent(HEAD_BYTES + bytes));
+        write.get().onComplete(_ -> reader.sent(HEAD_BYTES + bytes));
     }
 
     /** Returns the last part, see {@link ReplyQueue#PART_BYTES}. */
@@ -281,7 +281,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
         int at = 0;
         for (; bytes.length() - at > ReplyQueue.PART_BYTES; at += ReplyQueue.PART_BYTES) {
             response.write(bytes.slice(at, at + ReplyQueue.PART_BYTES))
-                    .onSuccess(taken -> caller.replies().sent(0));
+                    .onSuccess(_ -> caller.replies().sent(0));
         }
         return at == 0 ? bytes : bytes.slice(at, bytes.length());
     }
@@ -307,7 +307,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
         }
         Future<Void> sent = body == null ? response.end() : end(body);
         if (closeAfterwards) {
-            sent.onComplete(done -> request.connection().close());
+            sent.onComplete(_ -> request.connection().close());
         }
         return sent;
     }
@@ -339,7 +339,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
 
     @Override
     public void whenGone(Runnable gone) {
-        response.closeHandler(closed -> gone.run());
+        response.closeHandler(_ -> gone.run());
     }
 
     // The connection
@@ -368,7 +368,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
                 .compose(file -> file.size()
                         .compose(bytes -> sendChunks(file, bytes, type))
                         // A read that the close interrupts would be logged as an error.
-                        .eventually(() -> file.exceptionHandler(late -> {}).close()));
+                        .eventually(() -> file.exceptionHandler(_ -> {}).close()));
     }
 
     private Future<Void> sendChunks(AsyncFile file, long bytes, String type) {
@@ -434,7 +434,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
 
         @Override
         public void onDrain(Runnable next) {
-            response.drainHandler(drained -> next.run());
+            response.drainHandler(_ -> next.run());
         }
     }
 }

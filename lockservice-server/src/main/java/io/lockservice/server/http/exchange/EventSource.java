@@ -222,13 +222,13 @@ public final class EventSource {
 
     /** Runs {@code action} after {@code delayMs}. The returned action cancels it. */
     public Runnable after(long delayMs, Runnable action) {
-        long timer = context.owner().setTimer(delayMs, due -> exchange.guard(action));
+        long timer = context.owner().setTimer(delayMs, _ -> exchange.guard(action));
         return () -> context.owner().cancelTimer(timer);
     }
 
     /** Runs {@code action} every {@code periodMs}. The returned action ends this. */
     public Runnable every(long periodMs, Runnable action) {
-        long timer = context.owner().setPeriodic(periodMs, due -> exchange.guard(action));
+        long timer = context.owner().setPeriodic(periodMs, _ -> exchange.guard(action));
         return () -> context.owner().cancelTimer(timer);
     }
 

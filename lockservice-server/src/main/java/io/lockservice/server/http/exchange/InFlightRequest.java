@@ -99,7 +99,7 @@ final class InFlightRequest {
     void sends(Future<Void> file) {
         sendsFile = true;
         begin();
-        file.onComplete(sent -> sendsFile = false);
+        file.onComplete(_ -> sendsFile = false);
     }
 
     /** Whether the request was ended because of its credentials or right. */

@@ -37,7 +37,7 @@ final class TracedRequest {
             return null;
         }
         List<String> values = headers.getAll(TraceId.HEADER);
-        TraceId trace = values.size() == 1 ? TraceId.ofTraceparent(values.get(0)) : null;
+        TraceId trace = values.size() == 1 ? TraceId.ofTraceparent(values.getFirst()) : null;
         if (trace == null) {
             return null;
         }

@@ -15,7 +15,7 @@ public final class Rfc3339 {
 
     /** The text for milliseconds since 1970. Times beyond the years 1970 to 9999 become the nearest time within them. */
     public static String format(long sinceMs) {
-        long ms = Math.min(Math.max(0, sinceMs), LAST_MS);
+        long ms = Math.clamp(sinceMs, 0, LAST_MS);
         LocalDate date = LocalDate.ofEpochDay(ms / DAY_MS);
         int ofDay = (int) (ms % DAY_MS);
         char[] text = FORM.toCharArray();

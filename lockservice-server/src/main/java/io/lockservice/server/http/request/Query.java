@@ -44,7 +44,7 @@ public final class Query {
             int equals = pair.indexOf('=');
             String name = decode("query", equals < 0 ? pair : pair.substring(0, equals));
             String value = decode(name, equals < 0 ? "" : pair.substring(equals + 1));
-            parameters.computeIfAbsent(name, first -> new ArrayList<>(1)).add(value);
+            parameters.computeIfAbsent(name, _ -> new ArrayList<>(1)).add(value);
         }
         return new Query(parameters);
     }
@@ -55,7 +55,7 @@ public final class Query {
         if (values.size() > 1) {
             throw bad(name, "query parameter '" + name + "' is given twice; give it once");
         }
-        return values.isEmpty() ? null : values.get(0);
+        return values.isEmpty() ? null : values.getFirst();
     }
 
     /** The values of a filter that can be repeated. Refuses an empty one, which would select nothing by mistake. */

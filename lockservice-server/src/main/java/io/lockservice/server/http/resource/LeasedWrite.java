@@ -101,7 +101,7 @@ public final class LeasedWrite {
                 leaseMs,
                 SessionOrigin.stored(
                         metadata, exchange.clientHost(), exchange.caller().address()));
-        exchange.command(open, Reply.SessionOpened.class, (ignored, opened) -> {
+        exchange.command(open, Reply.SessionOpened.class, (_, opened) -> {
             String session = opened.session();
             exchange.session().useImplicit(session);
             renewAfter(Math.min(opened.remainingMs(), ImplicitSession.waitingLeaseMs(leaseMs)) / 4, session);
@@ -114,7 +114,7 @@ public final class LeasedWrite {
                         exchange.header("Lockservice-Outcome", "unknown");
                     }
                     Runnable lost = () -> exchange.fail(answer, Problem.sessionExpired(session), request);
-                    renew(session, (kept, lease) -> done.accept(answer, lease), lost);
+                    renew(session, (_, lease) -> done.accept(answer, lease), lost);
                 } else if (failed.problem().code() == ProblemCode.SESSION_EXPIRED && tries < MAX_TRIES) {
                     run(write, done);
                 } else {
@@ -153,7 +153,7 @@ public final class LeasedWrite {
      */
     private void endIfUnused(String session, Problem refusal, Runnable then) {
         if (refusal.code().isBeforeLog() || refusal.code() == ProblemCode.PERMISSION_DENIED) {
-            send(new Request.CloseHandle(new HandleId(session, "h")), session, ended -> exchange.onEventLoop(then));
+            send(new Request.CloseHandle(new HandleId(session, "h")), session, _ -> exchange.onEventLoop(then));
         } else {
             then.run();
         }
@@ -163,7 +163,7 @@ public final class LeasedWrite {
     private void renewAfter(long delayMs, String session) {
         stopRenewing = exchange.events().after(Math.max(1, delayMs), () -> {
             if (!exchange.isOver()) {
-                send(keepAlive(session), session, kept -> {});
+                send(keepAlive(session), session, _ -> {});
                 renewAfter(ImplicitSession.waitingLeaseMs(leaseMs) / 4, session);
             }
         });

@@ -26,7 +26,7 @@ final class Endpoint {
     private final Route first;
 
     Endpoint(List<Route> rows) {
-        first = rows.get(0);
+        first = rows.getFirst();
         prefix = first.prefix();
         takesAnyName = first.path().equals(prefix + "/{name}");
         // A parameter may be empty, so that its handler can say what is wrong with it.

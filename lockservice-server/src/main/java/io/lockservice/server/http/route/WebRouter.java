@@ -35,7 +35,7 @@ public final class WebRouter implements Handler<HttpServerRequest> {
                     .handler(routed ->
                             server.accept(take(), each.route(routed.request().method())));
         }
-        router.route().handler(routed -> unrouted(take())).failureHandler(this::failed);
+        router.route().handler(_ -> unrouted(take())).failureHandler(this::failed);
     }
 
     @Override

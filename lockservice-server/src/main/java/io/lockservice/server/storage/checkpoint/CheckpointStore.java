@@ -59,7 +59,7 @@ public final class CheckpointStore {
     private final int maxContentBytes;
     private final IncomingCheckpoint incoming;
     private final ProvedBlocks provedBlocks = new ProvedBlocks(EventLog::hashOfBlock);
-    private Consumer<Path> keeper = file -> {};
+    private Consumer<Path> keeper = _ -> {};
 
     private CheckpointStore(Path directory, String cell, int maxContentBytes) {
         this.directory = directory;

@@ -1,7 +1,5 @@
 package io.lockservice.server.storage.checkpoint;
 
-import static io.lockservice.server.storage.files.StorageThreads.daemon;
-
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.KeptCheckpoints;
 import io.lockservice.checkpoint.RestoredCheckpoint;
@@ -86,10 +84,11 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
         this.callbacks = callbacks;
         started = recovered.newest() == null
                 ? null
-                : stored(recovered.kept().get(recovered.kept().size() - 1), recovered.revision(), recovered.epoch());
+                : stored(recovered.kept().getLast(), recovered.revision(), recovered.epoch());
         newest = started;
         thread = thread(name);
-        reads = new ScheduledThreadPoolExecutor(1, task -> daemon(task, name + "-read"));
+        reads = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().daemon().name(name + "-read").factory());
         reads.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         chunks = new ChunkReader(store::fileOf, keptOpenNanos);
     }
@@ -98,7 +97,12 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
 
     private static ThreadPoolExecutor thread(String name) {
         ThreadPoolExecutor one = new ThreadPoolExecutor(
-                1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> daemon(task, name));
+                1,
+                1,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                Thread.ofPlatform().daemon().name(name).factory());
         one.allowCoreThreadTimeOut(true);
         return one;
     }

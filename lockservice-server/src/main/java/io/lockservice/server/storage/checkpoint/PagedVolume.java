@@ -69,8 +69,7 @@ final class PagedVolume extends Volume {
             oldestFirst.remove();
         }
         page.offset = start;
-        ByteBuffer stored =
-                ByteBuffer.wrap(page.bytes, 0, (int) Math.max(0, Math.min(PAGE_BYTES, writtenLength - start)));
+        ByteBuffer stored = ByteBuffer.wrap(page.bytes, 0, Math.clamp(writtenLength - start, 0, PAGE_BYTES));
         while (stored.hasRemaining()) {
             if (channel.read(stored, start + stored.position()) < 0) {
                 throw new EOFException("the file has become shorter");

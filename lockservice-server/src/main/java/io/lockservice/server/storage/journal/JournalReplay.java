@@ -110,7 +110,7 @@ final class JournalReplay {
     End run() throws IOException {
         List<SegmentHeader> headers = headers();
         scanAllButLast(headers);
-        return newest(headers.get(headers.size() - 1));
+        return newest(headers.getLast());
     }
 
     /** Reads the dropped segments in {@code past} that lead up to this journal without a gap. */

@@ -30,7 +30,7 @@ public record JournalReport(
      * @throws IOException if the disk fails
      */
     public static JournalReport of(Path directory, long binding) throws IOException {
-        return of(directory, binding, record -> {});
+        return of(directory, binding, _ -> {});
     }
 
     /** Same as {@link #of(Path, long)}, and passes each record to {@code reader}. It may get some before damage is found. */

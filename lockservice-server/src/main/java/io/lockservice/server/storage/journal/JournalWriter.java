@@ -1,7 +1,5 @@
 package io.lockservice.server.storage.journal;
 
-import static io.lockservice.server.storage.files.StorageThreads.daemon;
-
 import io.lockservice.log.Journal;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
@@ -58,9 +56,9 @@ public final class JournalWriter implements LogStore, AutoCloseable {
     private final ThreadPoolExecutor readExecutor;
     private final AtomicBoolean failed = new AtomicBoolean();
     private final AtomicLong queuedBytes = new AtomicLong();
-    private LongConsumer durableCallback = sequence -> {};
-    private Consumer<Throwable> failureCallback = cause -> {};
-    private LongConsumer appendDurationListener = nanos -> {};
+    private LongConsumer durableCallback = _ -> {};
+    private Consumer<Throwable> failureCallback = _ -> {};
+    private LongConsumer appendDurationListener = _ -> {};
     /** The message of the last failed read. Only the reading thread uses it. */
     private String lastReadError = "";
 
@@ -88,9 +86,9 @@ public final class JournalWriter implements LogStore, AutoCloseable {
                 1,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(MAX_WAITING_READS),
-                task -> daemon(task, name + "-read"));
+                Thread.ofPlatform().daemon().name(name + "-read").factory());
         readExecutor.allowCoreThreadTimeOut(true);
-        this.thread = daemon(this::run, name);
+        this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
     }
 
     /** Passes the duration of each append, in nanoseconds, to {@code appended}. Call this before {@link #start}. */

@@ -23,7 +23,7 @@ public final class SegmentRemover {
     private final SegmentFiles files;
     private final long neededBytes;
     private final Executor background;
-    private Consumer<String> keeper = path -> {};
+    private Consumer<String> keeper = _ -> {};
 
     /** With less than {@code neededBytes} of free space, the journal may not be able to wait, so space is freed at once. */
     SegmentRemover(SegmentFiles files, long neededBytes, Executor background) {

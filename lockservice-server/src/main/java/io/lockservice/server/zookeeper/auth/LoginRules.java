@@ -17,7 +17,7 @@ public final class LoginRules {
     public LoginRules(ZooKeeperLogins rules, CellConfig.Member replica) {
         ConfiguredFile file = replica.zookeeper() == 0 ? null : rules.jaasFileOf(replica.id());
         this.rules = rules;
-        this.jaas = file == null ? null : file.watch(content -> new JaasFile(file.path(), content), changed -> {});
+        this.jaas = file == null ? null : file.watch(content -> new JaasFile(file.path(), content), _ -> {});
     }
 
     /** The files that somebody must refresh. */

@@ -44,7 +44,8 @@ public final class Logins {
         this.address = own == null ? "" : own.first();
         if (!certificates.isEmpty()) {
             keep(new ZnodeAcl.Id(
-                    ZnodeAcl.X509, certificates.get(0).getSubjectX500Principal().getName()));
+                    ZnodeAcl.X509,
+                    certificates.getFirst().getSubjectX500Principal().getName()));
         }
     }
 

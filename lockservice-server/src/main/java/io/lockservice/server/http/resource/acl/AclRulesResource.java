@@ -37,7 +37,7 @@ public final class AclRulesResource {
                     AclsResource.acl(fields, "write"),
                     AclsResource.acl(fields, "change"));
             fields.finish();
-            Replies.command(exchange, new Request.SetAclRule(rule), Reply.class, (json, done) -> acls(json, rule));
+            Replies.command(exchange, new Request.SetAclRule(rule), Reply.class, (json, _) -> acls(json, rule));
         });
     }
 

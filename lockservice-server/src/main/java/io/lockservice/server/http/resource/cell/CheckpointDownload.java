@@ -56,7 +56,7 @@ public final class CheckpointDownload {
                 new Request.GetCell(),
                 maxStaleMs,
                 Reply.CellState.class,
-                (answer, state) -> begin(exchange, answer, Math.min(enough, answer.revision())));
+                (answer, _) -> begin(exchange, answer, Math.min(enough, answer.revision())));
     }
 
     private void begin(Exchange exchange, Answer answer, long revision) {

@@ -90,7 +90,7 @@ final class ReportedBackup implements BackupReply {
         });
         opened.setReadBufferSize(CHUNK_BYTES)
                 .exceptionHandler(sent::tryFail)
-                .endHandler(end -> {
+                .endHandler(_ -> {
                     out.end(Buffer.buffer());
                     sent.tryComplete();
                 })

@@ -40,7 +40,7 @@ final class SharedReads {
         ClientCall call = source.checkedCall(what);
         Question question =
                 new Question(call, content, maxStaleMs, replica.status().revision());
-        List<Consumer<EventBatch>> polls = inFlight.computeIfAbsent(question, first -> new ArrayList<>());
+        List<Consumer<EventBatch>> polls = inFlight.computeIfAbsent(question, _ -> new ArrayList<>());
         polls.add(batch -> source.deliver(what, batch.answer(), () -> next.accept(batch), failed));
         if (polls.size() == 1) {
             source.ask(what, maxStaleMs, answer -> {

@@ -88,7 +88,7 @@ public final class HistoryResource {
                 throw fields.refusal("versions", "versions is missing; say how many to keep, or 0 for none");
             }
             HistoryRule rule = new HistoryRule(name, versions.intValue(), keepMs);
-            Replies.command(exchange, new Request.SetHistoryRule(rule), Reply.class, (json, done) -> rule(json, rule));
+            Replies.command(exchange, new Request.SetHistoryRule(rule), Reply.class, (json, _) -> rule(json, rule));
         });
     }
 

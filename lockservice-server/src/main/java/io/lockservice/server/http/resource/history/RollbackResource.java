@@ -186,7 +186,7 @@ public final class RollbackResource {
                         && (it.created() || it.stat().kind() == NodeKind.FILE))
                 .mapToLong(result -> ((Reply.Written) result).stat().modifiedRevision())
                 .findFirst();
-        if (written.isPresent() || isPlanned || !(done.results().get(0) instanceof Reply.Node node)) {
+        if (written.isPresent() || isPlanned || !(done.results().getFirst() instanceof Reply.Node node)) {
             next.accept(written.orElse(answer.revision()));
             return;
         }

@@ -39,7 +39,7 @@ final class QuotaReport {
                 totals.put(use.quota(), use.used());
                 continue;
             }
-            TreeSet<Use> largest = users.computeIfAbsent(use.quota(), first -> new TreeSet<>(LARGEST_FIRST));
+            TreeSet<Use> largest = users.computeIfAbsent(use.quota(), _ -> new TreeSet<>(LARGEST_FIRST));
             // Several pages can have the same lock, at different moments.
             if (largest.size() < mostUsers || LARGEST_FIRST.compare(use, largest.last()) < 0) {
                 largest.removeIf(

@@ -29,7 +29,7 @@ public record Drains(ServiceView view) {
             String reason = given.isEmpty() ? exchange.reason() : given;
             boolean mayBeAbsent = fields.flag("absent");
             fields.finish();
-            whenAllowed(exchange, name, answer -> {
+            whenAllowed(exchange, name, _ -> {
                 InstanceFiles files = mayBeAbsent ? view.files(name) : known(name);
                 Drain drain = new Drain(reason, exchange.caller().identity().isOperator(), addressOf(files))
                         .replacing(files.drain());

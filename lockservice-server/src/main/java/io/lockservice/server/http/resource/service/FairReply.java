@@ -67,7 +67,7 @@ final class FairReply {
     void add(String creator, Name name, int frameBytes, Iterator<JsonText.Writing> instances) {
         Service service = new Service(services.size(), name, frameBytes, instances);
         services.add(service);
-        creators.computeIfAbsent(creator, first -> new Creator(service.number))
+        creators.computeIfAbsent(creator, _ -> new Creator(service.number))
                 .waiting
                 .add(service);
     }

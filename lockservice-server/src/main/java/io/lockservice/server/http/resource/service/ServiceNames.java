@@ -50,7 +50,7 @@ record ServiceNames(ServiceView view, List<Name> named) {
                 principal -> named.stream()
                         .filter(each -> view.mayRead(each, principal))
                         .findFirst()
-                        .orElse(named.isEmpty() ? view.root() : named.get(0)),
+                        .orElse(named.isEmpty() ? view.root() : named.getFirst()),
                 reply);
     }
 
@@ -72,7 +72,7 @@ record ServiceNames(ServiceView view, List<Name> named) {
     /** The directory that the caller must be allowed to read. Who may read all that it asks for need not be allowed to list services. */
     private Name guard(String principal) {
         return !named.isEmpty() && named.stream().allMatch(each -> view.mayRead(each, principal))
-                ? named.get(0)
+                ? named.getFirst()
                 : view.root();
     }
 

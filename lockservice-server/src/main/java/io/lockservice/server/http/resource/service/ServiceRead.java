@@ -67,7 +67,7 @@ final class ServiceRead {
                 new Request.GetCell(),
                 fromThisReplica(maxStaleMs),
                 Reply.CellState.class,
-                (answer, cell) -> whenSeen(answer.revision(), () -> then.accept(answer)));
+                (answer, _) -> whenSeen(answer.revision(), () -> then.accept(answer)));
     }
 
     /**
@@ -107,7 +107,7 @@ final class ServiceRead {
                         new Request.GetCell(),
                         fromThisReplica(maxStaleMs),
                         Reply.CellState.class,
-                        (answer, cell) -> deliver(answer, () -> name, List.of(name), reply),
+                        (answer, _) -> deliver(answer, () -> name, List.of(name), reply),
                         failed));
     }
 
@@ -127,7 +127,7 @@ final class ServiceRead {
                     over = false;
                     whenSeen(answer.revision(), () -> whenWhole(directories, then));
                 };
-                source.read(waiting, Reply.class, (answer, list) -> finished.accept(answer), (answer, problem) -> {
+                source.read(waiting, Reply.class, (answer, _) -> finished.accept(answer), (answer, problem) -> {
                     if (problem.code() == ProblemCode.NO_SUCH_NODE || problem.code() == ProblemCode.PERMISSION_DENIED) {
                         finished.accept(answer);
                     } else {
@@ -178,7 +178,7 @@ final class ServiceRead {
         source.read(
                 new Request.GetStat(directory, false),
                 Reply.Node.class,
-                (now, stat) -> reply.accept(here(answer)),
+                (_, _) -> reply.accept(here(answer)),
                 (now, problem) -> {
                     if (problem.code() == ProblemCode.PERMISSION_DENIED) {
                         failed.accept(now, problem);

@@ -192,7 +192,7 @@ final class Ensemble implements AutoCloseable {
     }
 
     private void sendSync(Consumer<Reply<Integer>> replied) {
-        client.sync("/", (code, path, context) -> replied.accept(Reply.of(code, null, null)), null);
+        client.sync("/", (code, _, _) -> replied.accept(Reply.of(code, null, null)), null);
     }
 
     /** The highest zxid that the server has sent. */
@@ -201,13 +201,13 @@ final class Ensemble implements AutoCloseable {
     }
 
     CompletableFuture<Reply<List<ACL>>> acl(String path) {
-        return repeated(replied -> client.getACL(
-                path, null, (code, at, context, acl, stat) -> replied.accept(Reply.of(code, acl, stat)), null));
+        return repeated(replied ->
+                client.getACL(path, null, (code, _, _, acl, stat) -> replied.accept(Reply.of(code, acl, stat)), null));
     }
 
     CompletableFuture<Reply<byte[]>> data(String path) {
         return repeated(replied -> client.getData(
-                path, false, (code, at, context, data, stat) -> replied.accept(Reply.of(code, data, stat)), null));
+                path, false, (code, _, _, data, stat) -> replied.accept(Reply.of(code, data, stat)), null));
     }
 
     /** Finds out whether the server reads many znodes with one request, as ZooKeeper does from 3.6 on. An older one ends the connection. */
@@ -264,7 +264,7 @@ final class Ensemble implements AutoCloseable {
     private Request<List<OpResult>> dataOf(List<String> paths) {
         return replied -> client.multi(
                 paths.stream().map(Op::getData).toList(),
-                (code, path, context, results) -> replied.accept(Reply.of(code, results, null)),
+                (code, _, _, results) -> replied.accept(Reply.of(code, results, null)),
                 null);
     }
 
@@ -278,12 +278,12 @@ final class Ensemble implements AutoCloseable {
         List<CompletableFuture<Reply<byte[]>>> all =
                 paths.stream().map(this::data).toList();
         return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
+                .thenApply(_ -> all.stream().map(CompletableFuture::join).toList());
     }
 
     CompletableFuture<Reply<List<String>>> children(String path) {
         return repeated(replied -> client.getChildren(
-                path, false, (code, at, context, names, stat) -> replied.accept(Reply.of(code, names, stat)), null));
+                path, false, (code, _, _, names, stat) -> replied.accept(Reply.of(code, names, stat)), null));
     }
 
     /** What the server would answer to a multi. Nothing is written. */
@@ -301,9 +301,7 @@ final class Ensemble implements AutoCloseable {
 
     private Request<Integer> multiOf(List<Op> operations) {
         return replied -> client.multi(
-                operations,
-                (code, path, context, results) -> replied.accept(Reply.of(code, failedIndex(results), null)),
-                null);
+                operations, (code, _, _, results) -> replied.accept(Reply.of(code, failedIndex(results), null)), null);
     }
 
     private static @Nullable Integer failedIndex(@Nullable List<OpResult> results) {
@@ -330,18 +328,18 @@ final class Ensemble implements AutoCloseable {
                 data,
                 acl,
                 CreateMode.PERSISTENT,
-                (code, at, context, name) -> replied.accept(Reply.of(code, null, null)),
+                (code, _, _, _) -> replied.accept(Reply.of(code, null, null)),
                 null));
     }
 
     CompletableFuture<Reply<Integer>> setData(String path, byte @Nullable [] data, int version) {
         return once(replied -> client.setData(
-                path, data, version, (code, at, context, stat) -> replied.accept(Reply.of(code, null, stat)), null));
+                path, data, version, (code, _, _, stat) -> replied.accept(Reply.of(code, null, stat)), null));
     }
 
     CompletableFuture<Reply<Integer>> setAcl(String path, List<ACL> acl) {
-        return once(replied -> client.setACL(
-                path, acl, -1, (code, at, context, stat) -> replied.accept(Reply.of(code, null, stat)), null));
+        return once(replied ->
+                client.setACL(path, acl, -1, (code, _, _, stat) -> replied.accept(Reply.of(code, null, stat)), null));
     }
 
     /** For a write: if the connection is lost, nobody knows whether it was done. */

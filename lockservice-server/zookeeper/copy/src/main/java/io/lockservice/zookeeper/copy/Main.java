@@ -116,7 +116,7 @@ public final class Main implements Callable<Integer> {
         configureLibraries();
         // This loads the class while there is room.
         Failure.haltIfHeapIsFull(null);
-        Thread.setDefaultUncaughtExceptionHandler((thread, thrown) -> {
+        Thread.setDefaultUncaughtExceptionHandler((_, thrown) -> {
             Failure.haltIfHeapIsFull(thrown);
             thrown.printStackTrace();
             Runtime.getRuntime().halt(1);

@@ -156,7 +156,7 @@ final class PlanWriter {
     }
 
     private void writeData(Collection<Change> changes) {
-        Batch<Change> batch = new Batch<>(window, some -> sendWithData(some, change -> true, this::lastWrite));
+        Batch<Change> batch = new Batch<>(window, some -> sendWithData(some, _ -> true, this::lastWrite));
         for (Change change : changes) {
             if (change.writes() > 0 && !skipped.contains(change.path())) {
                 batch.add(change, bytes(change) + change.wanted().data().length());

@@ -121,10 +121,7 @@ final class TargetProbes {
         if (low < written.size()) {
             findings.obstacle(
                     "The data of these znodes are too large for the target, with up to "
-                            + Progress.number(written.get(written.size() - 1)
-                                    .wanted()
-                                    .data()
-                                    .length())
+                            + Progress.number(written.getLast().wanted().data().length())
                             + " bytes. Raise files.maxContentBytes in a cell, or jute.maxbuffer in ZooKeeper.",
                     address,
                     written.subList(low, written.size()).stream()

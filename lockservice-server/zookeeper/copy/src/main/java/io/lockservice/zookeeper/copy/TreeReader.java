@@ -209,7 +209,7 @@ final class TreeReader {
                 tree.znodes()
                         .computeIfPresent(
                                 Tree.parent(visit.path),
-                                (path, parent) ->
+                                (_, parent) ->
                                         znode.stamp().czxid() > parent.stamp().pzxid()
                                                 ? parent.withOneMoreChildCreated()
                                                 : parent);

@@ -26,7 +26,7 @@ final class Window {
             room.release(taken);
             await();
         }
-        job.get().whenComplete((result, failure) -> {
+        job.get().whenComplete((_, failure) -> {
             if (failure != null) {
                 firstFailure.compareAndSet(null, failure);
             }
