@@ -1,6 +1,7 @@
 package io.lockservice.server.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.local.LocalCell;
@@ -9,6 +10,7 @@ import io.lockservice.process.Release;
 import io.lockservice.process.StoredData;
 import io.lockservice.process.Waiting;
 import io.lockservice.wire.Feature;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,28 +40,31 @@ final class StoredDataRecorder {
             .findFirst()
             .orElseThrow();
     private final List<String> reads = new ArrayList<>();
-    private CellProcesses cell;
-    private RetryingClient operator;
-    private RetryingClient application;
+    private final CellProcesses cell;
+    private final RetryingClient operator;
+    private final RetryingClient application;
+
+    StoredDataRecorder(@TempDir Path directory) throws IOException {
+        cell = new CellProcesses(directory);
+        cell.configure(StoredData.settings(release.version(), directory));
+        String program = System.getProperty("stored.program");
+        cell.useProgram(program == null ? release.classPath() : program);
+        operator = client(1, "operator");
+        application = client(1, "a-web");
+    }
 
     @Test
-    void record(@TempDir Path directory, @TempDir Path parts) throws Exception {
-        try (CellProcesses processes = new CellProcesses(directory)) {
-            cell = processes;
-            cell.configure(StoredData.settings(release.version(), directory));
-            String program = System.getProperty("stored.program");
-            cell.useProgram(program == null ? release.classPath() : program);
-            operator = client("operator");
-            application = client("a-web");
+    void record(@TempDir Path parts) throws Exception {
+        try (cell) {
             cell.startAll();
-
             fill("checkpointed");
             recordBackup(Files.createDirectory(parts.resolve(StoredData.BACKUP)));
             fill("logged");
             must(operator, "PUT", "/v1/files" + TOP + "checkpointed/text", null, "changed after the checkpoint");
-            assertTrue(operator.ask("PUT", RETRIED, null, RETRIED.getBytes(UTF_8), "retried")
-                            .status()
-                    == 201);
+            assertEquals(
+                    201,
+                    operator.ask("PUT", RETRIED, null, RETRIED.getBytes(UTF_8), "retried")
+                            .status());
             reads.add(RETRIED);
             recordKill(Files.createDirectory(parts.resolve(StoredData.KILLED)));
             recordStop(Files.createDirectory(parts.resolve(StoredData.STOPPED)));
@@ -67,8 +72,8 @@ final class StoredDataRecorder {
         new StoredData(release.commit()).store(parts);
     }
 
-    private RetryingClient client(String principal) {
-        RetryingClient client = new RetryingClient(cell, 1, () -> {});
+    private RetryingClient client(int replica, String principal) {
+        RetryingClient client = new RetryingClient(cell, replica, () -> {});
         return release.version() == 1 ? client : client.withToken(LocalCell.tokenOf(principal));
     }
 
@@ -161,11 +166,7 @@ final class StoredDataRecorder {
     private void recordBackup(Path part) throws Exception {
         RecordedResponse.write(responses(), part);
         for (int id = 1; id <= 2; id++) {
-            RetryingClient one =
-                    new RetryingClient(cell, id, () -> {}).staying().patient();
-            if (release.version() > 1) {
-                one.withToken(LocalCell.tokenOf("operator"));
-            }
+            RetryingClient one = client(id, "operator").staying().patient();
             Files.write(
                     part.resolve("backup.checkpoint"),
                     must(one, "GET", "/v1/cell/checkpoint", null, "").body());
@@ -177,7 +178,7 @@ final class StoredDataRecorder {
         must(operator, "PUT", "/v1/files" + TOP + "late/0?parents=true", null, "");
         List<RecordedResponse> responses = responses();
         AtomicInteger acknowledged = new AtomicInteger();
-        RetryingClient writer = client("operator").staying();
+        RetryingClient writer = client(1, "operator").staying();
         CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> {
             try {
                 while (writer.tryOnce(

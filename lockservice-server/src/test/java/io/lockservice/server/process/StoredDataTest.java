@@ -27,38 +27,42 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The data directories and the backup of every release open completely: this program gives the responses that the release gave. */
 @Tag("long")
+@ParameterizedClass
+@MethodSource("io.lockservice.process.Release#all")
 final class StoredDataTest {
     private static final String LOCK = "/v1/locks/ls/local/logged/exclusive";
 
-    @TempDir
-    private Path directory;
+    private final Release release;
+    private final Path directory;
+    private final LocalCell cell;
 
-    private Release release;
-    private LocalCell cell;
-
-    static Stream<Arguments> directories() {
-        return Release.all().stream()
-                .flatMap(
-                        each -> Stream.of(StoredData.KILLED, StoredData.STOPPED).map(part -> Arguments.of(each, part)));
-    }
-
-    private LocalCell unpack(Release stored, String part) throws IOException {
-        release = stored;
-        new StoredData(release.commit()).unpack(part, directory);
+    StoredDataTest(Release release, @TempDir Path directory) throws IOException {
+        this.release = release;
+        this.directory = directory;
         cell = new LocalCell(directory, 3, StoredData.settings(release.version(), directory));
         if (release.version() > 1) {
             cell.checkWith(LocalCell.tokenOf("operator"));
         }
-        return cell;
+    }
+
+    @AfterEach
+    void stop() {
+        cell.close();
+    }
+
+    private void unpack(String part) throws IOException {
+        new StoredData(release.commit()).unpack(part, directory);
     }
 
     private RecordedResponse send(int id, String method, String path, String body, String... headers)
@@ -83,26 +87,26 @@ final class StoredDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource("directories")
-    void aCellStartsWithEverythingThatItHadAndFinishesItsUpgrade(Release stored, String part) throws Exception {
-        try (LocalCell _ = unpack(stored, part).started()) {
-            List<RecordedResponse> recorded = RecordedResponse.read(directory);
-            assertTrue(recorded.size() > 25, "the archive has responses");
-            for (int id = 1; id <= 3; id++) {
-                for (RecordedResponse then : recorded) {
-                    then.assertKeptIn(get(id, then.path()));
-                }
-                assertFalse(DataFile.DISTRUSTED.isIn(cell.data(id))
-                        || Files.exists(cell.data(id).resolve("set-aside-1")));
+    @ValueSource(strings = {StoredData.KILLED, StoredData.STOPPED})
+    void aCellStartsWithEverythingThatItHadAndFinishesItsUpgrade(String part) throws Exception {
+        unpack(part);
+        cell.started();
+        List<RecordedResponse> recorded = RecordedResponse.read(directory);
+        assertTrue(recorded.size() > 25, "the archive has responses");
+        for (int id = 1; id <= 3; id++) {
+            for (RecordedResponse then : recorded) {
+                then.assertKeptIn(get(id, then.path()));
             }
-            JsonNode status = get(1, "/v1/cell").json();
-            assertEquals(Version.OLDEST_PEER, status.get("oldestVersion").asInt());
-            assertEquals(
-                    Feature.CLOSING.isKnownTo(release.version()),
-                    status.get("strictAcls").asBoolean());
-            assertRetryIsNotExecutedAgain();
-            assertTheWaiterGetsTheLockWithAHigherToken();
+            assertFalse(DataFile.DISTRUSTED.isIn(cell.data(id))
+                    || Files.exists(cell.data(id).resolve("set-aside-1")));
         }
+        JsonNode status = get(1, "/v1/cell").json();
+        assertEquals(Version.OLDEST_PEER, status.get("oldestVersion").asInt());
+        assertEquals(
+                Feature.CLOSING.isKnownTo(release.version()),
+                status.get("strictAcls").asBoolean());
+        assertRetryIsNotExecutedAgain();
+        assertTheWaiterGetsTheLockWithAHigherToken();
     }
 
     private void assertRetryIsNotExecutedAgain() throws IOException {
@@ -122,48 +126,43 @@ final class StoredDataTest {
     }
 
     /** A restore ends all sessions, and raises all revisions and generations. */
-    @ParameterizedTest
-    @MethodSource("io.lockservice.process.Release#all")
-    void aBackupIsRestoredWithItsFilesAndAcls(Release stored) throws Exception {
-        try (LocalCell _ = unpack(stored, StoredData.BACKUP)) {
-            Restoration.of(
-                    directory.resolve("backup.checkpoint"),
-                    cell.config(),
-                    1,
-                    cell.data(1),
-                    System.currentTimeMillis(),
-                    _ -> {});
-            cell.started();
-            for (RecordedResponse then : RecordedResponse.read(directory)) {
-                if (then.path().endsWith("/ephemeral")) {
-                    assertEquals(404, get(2, then.path()).status());
-                } else if (then.isFile() && !then.path().contains("?revision=")) {
-                    assertEquals(then.body(), get(2, then.path()).body(), then.path());
-                } else if (then.path().startsWith("/v1/acls/")) {
-                    assertEquals(
-                            then.json().get("read"), get(2, then.path()).json().get("read"));
-                }
+    @Test
+    void aBackupIsRestoredWithItsFilesAndAcls() throws Exception {
+        unpack(StoredData.BACKUP);
+        Restoration.of(
+                directory.resolve("backup.checkpoint"),
+                cell.config(),
+                1,
+                cell.data(1),
+                System.currentTimeMillis(),
+                _ -> {});
+        cell.started();
+        for (RecordedResponse then : RecordedResponse.read(directory)) {
+            if (then.path().endsWith("/ephemeral")) {
+                assertEquals(404, get(2, then.path()).status());
+            } else if (then.isFile() && !then.path().contains("?revision=")) {
+                assertEquals(then.body(), get(2, then.path()).body(), then.path());
+            } else if (then.path().startsWith("/v1/acls/")) {
+                assertEquals(then.json().get("read"), get(2, then.path()).json().get("read"));
             }
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("io.lockservice.process.Release#all")
-    void theOfflineBackupFindsTheStateBeforeAWriteInTheLog(Release stored) throws Exception {
-        try (LocalCell _ = unpack(stored, StoredData.KILLED)) {
-            List<String> writes = new ArrayList<>();
-            OfflineBackup.run(new Invocation.Backup(cell.data(3), null, null, null, cell.config()), writes::add);
-            String line = writes.stream()
-                    .filter(each -> each.endsWith("done  write-file /ls/test/logged/large"))
-                    .findFirst()
-                    .orElseThrow();
-            Path backup = directory.resolve("before");
-            long slot = Long.parseLong(line.split(" ", 2)[0]);
-            OfflineBackup.run(new Invocation.Backup(cell.data(3), backup, slot, null, cell.config()), _ -> {});
+    @Test
+    void theOfflineBackupFindsTheStateBeforeAWriteInTheLog() throws Exception {
+        unpack(StoredData.KILLED);
+        List<String> writes = new ArrayList<>();
+        OfflineBackup.run(new Invocation.Backup(cell.data(3), null, null, null, cell.config()), writes::add);
+        String line = writes.stream()
+                .filter(each -> each.endsWith("done  write-file /ls/test/logged/large"))
+                .findFirst()
+                .orElseThrow();
+        Path backup = directory.resolve("before");
+        long slot = Long.parseLong(line.split(" ", 2)[0]);
+        OfflineBackup.run(new Invocation.Backup(cell.data(3), backup, slot, null, cell.config()), _ -> {});
 
-            StateMachine state = BackupFile.proveAndRead(backup, "test", 0).state();
-            assertNotNull(state.stat(new Name("/ls/test/logged/text")));
-            assertNull(state.stat(new Name("/ls/test/logged/large")));
-        }
+        StateMachine state = BackupFile.proveAndRead(backup, "test", 0).state();
+        assertNotNull(state.stat(new Name("/ls/test/logged/text")));
+        assertNull(state.stat(new Name("/ls/test/logged/large")));
     }
 }
