@@ -110,7 +110,7 @@ final class Mutants {
                     "forgets its promise at a restart",
                     "paxos/Paxos",
                     "acceptor.recoverPromise(promised.number());",
-                    ""),
+                    "{}"),
             new Mutant(
                     "accepts under a lower number",
                     "paxos/Acceptor",
@@ -307,8 +307,8 @@ final class Mutants {
             new Mutant(
                     "a small cell makes no grant that a command has left",
                     "leader/chunk/ChunkScheduler",
-                    "work.chunkSize() != size &&",
-                    "work.chunkSize() != size && state.nodeCount() > size &&"),
+                    "work.chunkSize() != size;",
+                    "work.chunkSize() != size && state.nodeCount() > size;"),
 
             // Full disks
             new Mutant(
@@ -325,13 +325,13 @@ final class Mutants {
             new Mutant(
                     "the last in the queue comes first",
                     "cell/state/State",
-                    "Lock.Waiting next = namespace.at(name).lock().queue().get(0);",
+                    "Lock.Waiting next = namespace.at(name).lock().queue().getFirst();",
                     "Lock.Waiting next = namespace.at(name).lock().queue()"
                             + ".get(namespace.at(name).lock().queue().size() - 1);"),
             new Mutant(
                     "a shared and an exclusive holder have the lock together",
                     "cell/table/Lock",
-                    "return isFree() || holders.get(0).mode().isCompatibleWith(mode);",
+                    "return isFree() || holders.getFirst().mode().isCompatibleWith(mode);",
                     "return isFree() || mode == LockMode.SHARED;"),
             new Mutant("tokens are used again", "cell/state/State", "lastToken++;", "lastToken = lastToken % 5 + 1;"),
             new Mutant(
@@ -410,7 +410,7 @@ final class Mutants {
             new Mutant(
                     "the log is dropped up to the newest checkpoint",
                     "checkpoint/CheckpointPolicy",
-                    "return kept.size() - (earlySlot == 0 ? 0 : 1) < KEPT ? 0 : kept.get(0).slot();",
+                    "return kept.size() - (earlySlot == 0 ? 0 : 1) < KEPT ? 0 : kept.getFirst().slot();",
                     "return takenSlot;"),
             new Mutant(
                     "an early checkpoint takes the place of a regular one",
@@ -622,8 +622,8 @@ final class Mutants {
             new Mutant(
                     "a version has the principal of the change before it",
                     "cell/history/History",
-                    "author = all.get(all.size() - 1).replacedBy();",
-                    "author = all.get(all.size() - 1).version().author();"),
+                    "author = all.getLast().replacedBy();",
+                    "author = all.getLast().version().author();"),
             new Mutant(
                     "a deleted file is forgotten without a note in the horizons",
                     "cell/history/History",
