@@ -10,7 +10,7 @@ public final class ProblemJson {
 
     /** Adds the fields of {@code problem} to the current object. */
     public static void fields(JsonGenerator json, Problem problem) {
-        fields(json, problem, session -> null);
+        fields(json, problem, _ -> null);
     }
 
     /** The same for a problem that may name the holders of a lock. */

@@ -66,7 +66,7 @@ public record Drains(ServiceView view) {
                     exchange,
                     new Request.WriteFile(mark, left.toContent(), Condition.NONE, false, false),
                     Reply.Written.class,
-                    (json, written) -> {
+                    (json, _) -> {
                         json.writeBooleanProperty("drained", true);
                         json.writeStringProperty("reason", left.reason());
                     });
