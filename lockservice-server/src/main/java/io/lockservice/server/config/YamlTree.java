@@ -8,12 +8,13 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 import tools.jackson.dataformat.yaml.YAMLParser;
-import tools.jackson.dataformat.yaml.YAMLSchema;
 
 /** Reads one YAML document and reports errors with their position. */
 record YamlTree(String file, YAMLParser parser) {
@@ -21,8 +22,9 @@ record YamlTree(String file, YAMLParser parser) {
     private static final int MAX_DEPTH = 16;
 
     /** With the default schema, {@code ~} would be text instead of null. */
-    private static final YAMLFactory YAML =
-            YAMLFactory.builder().yamlSchema(YAMLSchema.CORE).build();
+    private static final YAMLFactory YAML = YAMLFactory.builder()
+            .loadSettings(LoadSettings.builder().setSchema(new CoreSchema()).build())
+            .build();
 
     private static final Pattern PROBLEM_LINE = Pattern.compile("^ in .*, line (\\d{1,7}), column", Pattern.MULTILINE);
 

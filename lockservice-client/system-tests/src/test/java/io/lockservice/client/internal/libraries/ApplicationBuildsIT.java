@@ -86,9 +86,12 @@ class ApplicationBuildsIT {
         builds.add("plain", List.of(), client);
         builds.add("lowest", lowest(NETTY, JACKSON, VERTX, GRPC), withGrpc(GRPC.lowest()));
         builds.add("lowest-but-vertx", lowest(NETTY, JACKSON), client);
+        List<String> lowestForKit = new ArrayList<>(lowest(NETTY, JACKSON, VERTX_FOR_KIT, MICROMETER, BOUNCY_CASTLE));
+        // Spring Boot 4.0 selects a Jackson 3.0 for the test kit's replicas.
+        lowestForKit.add("tools.jackson:jackson-bom:3.0.2");
         builds.add(
                 "lowest-kit",
-                lowest(NETTY, JACKSON, VERTX_FOR_KIT, MICROMETER, BOUNCY_CASTLE),
+                lowestForKit,
                 List.of(CLIENT, SERVER, "org.bouncycastle:bcpkix-jdk18on:" + BOUNCY_CASTLE.lowest()));
         builds.add(
                 "newer-kit",
@@ -139,7 +142,7 @@ class ApplicationBuildsIT {
     @ParameterizedTest
     @CsvSource({
         "lowest, io.lockservice.client, vertx|grpc|fasterxml",
-        "lowest-kit, io.lockservice.server, vertx|netty|fasterxml|micrometer"
+        "lowest-kit, io.lockservice.server, vertx|netty|jackson|micrometer"
     })
     void theLowestVersionsHaveEveryMethodThatIsCalled(String build, String caller, String libraries) throws Exception {
         List<CodeUnitAccessTarget> called = new ClassFileImporter()
