@@ -13,14 +13,8 @@ public final class Outcomes {
     private Outcomes() {}
 
     /**
-     * Repeats a call until it succeeds or fails for good, see {@link Problems#isDefinite}. No backoff: each attempt's timeout paces the retries. Once the client is closed, every call fails for good.
-     */
-    public static <T> Future<T> untilDefinite(Supplier<Future<T>> call) {
-        return untilDefinite(call.get(), call, () -> false);
-    }
-
-    /**
-     * Same as {@link #untilDefinite(Supplier)}, for a call that was sent already.
+     * Repeats a call that was already sent until it succeeds or fails for good, as {@link Problems#isDefinite} decides. There is no backoff,
+     * because the timeout of each attempt paces the retries.
      *
      * @param first the result of the first call
      * @param again repeats the call

@@ -78,12 +78,6 @@ public final class NodeJson {
         return instance + "." + contentGeneration;
     }
 
-    /** The version in the JSON of a stat. */
-    public static String version(JsonNode stat) {
-        return version(
-                stat.path("instance").asLong(), stat.path("contentGeneration").asLong());
-    }
-
     /** The same version as an entity tag, for the headers {@code If-Match} and {@code If-None-Match}. */
     public static String entityTag(long instance, long contentGeneration) {
         return "\"" + version(instance, contentGeneration) + "\"";

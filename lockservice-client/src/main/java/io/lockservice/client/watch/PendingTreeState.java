@@ -48,7 +48,7 @@ final class PendingTreeState {
     }
 
     /** The checksum tells apart the files of two cells, which may have the same numbers. */
-    static boolean isSameVersion(Stat one, Stat other) {
+    private static boolean isSameVersion(Stat one, Stat other) {
         return one.instance() == other.instance()
                 && one.kind() == other.kind()
                 && one.contentGeneration() == other.contentGeneration()

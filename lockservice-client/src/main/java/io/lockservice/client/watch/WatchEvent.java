@@ -42,10 +42,6 @@ public final class WatchEvent {
         return options.reportsUnknownEventTypes ? new WatchEvent(rawEvent, watchedName, cellId, null, null) : null;
     }
 
-    WatchEvent withContent(@Nullable Content read) {
-        return new WatchEvent(rawEvent, watchedName, cellId, type, read);
-    }
-
     /** The revision of the change. */
     public long revision() {
         return rawEvent.revision();
