@@ -59,6 +59,7 @@ final class ServerArchitectureTest {
             "check..",
             "replica..",
             "request..",
+            "text..",
             "server.driver..",
             "server.security..");
 

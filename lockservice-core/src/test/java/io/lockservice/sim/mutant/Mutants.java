@@ -410,8 +410,8 @@ final class Mutants {
             new Mutant(
                     "the log is dropped up to the newest checkpoint",
                     "checkpoint/CheckpointPolicy",
-                    "return kept.size() - (earlySlot == 0 ? 0 : 1) < KEPT ? 0 : kept.getFirst().slot();",
-                    "return takenSlot;"),
+                    "return kept.size() - (earlySlot == 0 ? 0 : 1) < KEPT",
+                    "return kept != null ? takenSlot : kept.isEmpty()"),
             new Mutant(
                     "an early checkpoint takes the place of a regular one",
                     "checkpoint/CheckpointPolicy",

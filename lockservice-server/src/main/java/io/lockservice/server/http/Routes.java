@@ -140,7 +140,7 @@ final class Routes {
                 new Route(DELETE, "/v1/acl-rules/{name}", AclRulesResource::remove, URGENT),
                 new Route(GET, "/v1/acl-check", aclCheck::show),
                 new Route(POST, "/v1/acl-check/strict", AclCheckResource::turnOnStrictAcls),
-                // The deprecated name, which released clients use.
+                // The previous release's lockctl uses this name.
                 new Route(POST, "/v1/acl-check/close", AclCheckResource::turnOnStrictAcls),
                 new Route(GET, "/v1/cell", cell::show, QUERY),
                 new Route(GET, "/v1/cell/history", history::show),

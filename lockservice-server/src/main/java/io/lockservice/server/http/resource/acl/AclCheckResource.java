@@ -47,6 +47,7 @@ public record AclCheckResource(Authenticator callers, int replica, AnonymousCall
     private void report(JsonGenerator json, AclReport found) {
         json.writeBooleanProperty("identities", callers.acceptsCredentials());
         json.writeBooleanProperty("strictAcls", found.hasStrictAcls());
+        // The previous release's lockctl reads this name.
         json.writeBooleanProperty("closed", found.hasStrictAcls());
         json.writeBooleanProperty("open", callers.areAnonymous());
         JsonText.objects(json, "rules", found.rules(), AclRulesResource::acls);

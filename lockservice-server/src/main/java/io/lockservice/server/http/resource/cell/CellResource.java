@@ -62,6 +62,7 @@ public record CellResource(
         Reply.CellLevel level = state.level();
         boolean strictAcls = level != null && level.closed();
         json.writeBooleanProperty("strictAcls", strictAcls);
+        // The previous release's lockctl reads this name.
         json.writeBooleanProperty("closed", strictAcls);
         JsonText.known(json, "faultTolerance", state.faultTolerance());
         JsonText.known(json, "level", level == null ? -1 : level.level());

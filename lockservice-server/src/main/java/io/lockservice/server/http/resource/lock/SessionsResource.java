@@ -142,8 +142,7 @@ public final class SessionsResource {
         if (limit > 0 || !after.isEmpty()) {
             page.run();
         } else if (exchange.header("Lockservice-Timeout-Ms") != null) {
-            // Released versions of the Java client and of lockctl always send this header. They would take a page for
-            // the whole.
+            // The previous release's lockctl always sends this header, and would take a page for the whole session.
             exchange.read(whole, maxStaleMs, Reply.SessionDetail.class, send);
         } else {
             exchange.read(whole, maxStaleMs, Reply.SessionDetail.class, send, page);

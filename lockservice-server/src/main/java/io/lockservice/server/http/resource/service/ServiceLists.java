@@ -78,6 +78,7 @@ public final class ServiceLists {
         exchange.sendJson(200, answer, json -> {
             JsonText.objects(json, "services", found.subList(0, Math.min(limit, found.size())), (each, service) -> {
                 each.writeStringProperty("name", service.getKey().leaf());
+                // The previous release's lockctl reads this name.
                 each.writeNumberProperty("instanceCount", service.getValue().count(Status.UP));
                 for (Status status : Status.values()) {
                     each.writeNumberProperty(status.label(), service.getValue().count(status));
