@@ -78,13 +78,19 @@
               <target>
                 <property name="kit" location="${project.build.outputDirectory}/io/lockservice/testkit"/>
                 <delete dir="${kit}" includes="*.jar"/>
+                <concat destfile="${project.build.directory}/NOTICE" binary="true">
+                  <zipentry zipfile="../../lockservice-server/target/lockservice-server.jar" name="META-INF/NOTICE"/>
+                  <zipentry zipfile="../target/lockctl.jar" name="META-INF/NOTICE"/>
+                </concat>
                 <zip destfile="${kit}/cell.jar" compress="false" duplicate="fail" filesonly="true" modificationtime="2000-01-01T00:00:00">
                   <!-- The kit needs no native code. The server's list of libraries would be wrong here. -->
                   <zipfileset src="../../lockservice-server/target/lockservice-server.jar"
-                              excludes="**/*.so,**/*.dll,**/*.dylib,io/netty/channel/epoll/,META-INF/sbom/"/>
+                              excludes="**/*.so,**/*.dll,**/*.dylib,io/netty/channel/epoll/,META-INF/sbom/,META-INF/NOTICE"/>
+                  <zipfileset file="${project.build.directory}/NOTICE" fullpath="META-INF/NOTICE"/>
                   <zipfileset src="../target/lockservice-client-${project.version}.jar" includes="io/,META-INF/services/io.lockservice.*"/>
-                  <!-- The parts of Bouncy Castle that create certificates. The server has the client's other libraries. -->
-                  <zipfileset src="../target/lockctl.jar" includes="**/org/bouncycastle/,META-INF/LICENSE.md"/>
+                  <!-- The client's Jackson 2, and the parts of Bouncy Castle that create certificates. The server has the client's other libraries. -->
+                  <zipfileset src="../target/lockctl.jar" excludes="com/fasterxml/jackson/annotation/"
+                              includes="**/org/bouncycastle/,**/com/fasterxml/,META-INF/LICENSE.md,META-INF/Schubfach-LICENSE"/>
                 </zip>
               </target>
             </configuration>
