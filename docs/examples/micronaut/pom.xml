@@ -7,7 +7,8 @@
   <parent>
     <groupId>io.micronaut.platform</groupId>
     <artifactId>micronaut-parent</artifactId>
-    <version>5.2.5</version>
+    <!-- The latest release for which all modules of this example could be downloaded. -->
+    <version>4.10.12</version>
     <relativePath/>
   </parent>
 

@@ -11,7 +11,8 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <quarkus.version>4.0.2.1</quarkus.version>
+    <!-- The latest release for which all modules of this example could be downloaded. -->
+    <quarkus.version>3.37.3</quarkus.version>
   </properties>
 
   <dependencyManagement>
