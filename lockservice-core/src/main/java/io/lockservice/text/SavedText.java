@@ -1,8 +1,7 @@
 package io.lockservice.text;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /**
@@ -22,20 +21,16 @@ public final class SavedText {
      */
     public static String decode(byte[] bytes) {
         refuseWideEncodings(bytes);
-        ByteBuffer in = ByteBuffer.wrap(bytes);
-        try {
-            String text = StandardCharsets.UTF_8.newDecoder().decode(in).toString();
-            return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
-        } catch (CharacterCodingException invalid) {
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        // An invalid byte has become a replacement character, which is encoded differently.
+        int invalid = Arrays.mismatch(bytes, text.getBytes(StandardCharsets.UTF_8));
+        if (invalid >= 0) {
             long line = 1
-                    + IntStream.range(0, in.position())
-                            .filter(i -> bytes[i] == '\n')
-                            .count();
-            throw new IllegalArgumentException(
-                    "is not UTF-8 text, see line " + line
-                            + "; if it is Latin-1 or Windows-1252 (ANSI), save it as UTF-8",
-                    invalid);
+                    + IntStream.range(0, invalid).filter(i -> bytes[i] == '\n').count();
+            throw new IllegalArgumentException("is not UTF-8 text, see line " + line
+                    + "; if it is Latin-1 or Windows-1252 (ANSI), save it as UTF-8");
         }
+        return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
     }
 
     /**
@@ -46,10 +41,9 @@ public final class SavedText {
         if (bytes.length < 2) {
             return;
         }
-        ByteBuffer start = ByteBuffer.wrap(bytes);
-        char first = start.getChar();
+        int first = (bytes[0] & 0xFF) << 8 | (bytes[1] & 0xFF);
         if (bytes[0] == 0 || bytes[1] == 0 || first == 0xFFFE || first == 0xFEFF) {
-            boolean isUtf32 = bytes.length >= 4 && (first == 0 || start.getChar() == 0);
+            boolean isUtf32 = bytes.length >= 4 && (first == 0 || (bytes[2] == 0 && bytes[3] == 0));
             throw new IllegalArgumentException("is " + (isUtf32 ? "UTF-32" : "UTF-16") + " text; save it as UTF-8");
         }
     }

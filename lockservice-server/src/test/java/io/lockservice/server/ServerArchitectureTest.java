@@ -332,7 +332,7 @@ final class ServerArchitectureTest {
     static final ArchRule NO_OBJECT_MAPPER = noClasses()
             .should()
             .dependOnClassesThat()
-            .haveFullyQualifiedName("com.fasterxml.jackson.databind.ObjectMapper")
+            .areAssignableTo("tools.jackson.databind.ObjectMapper")
             .because("the first one stalls an event loop for more than 100 ms");
 
     private static ArchRule only(String part, String... mayKnow) {
@@ -355,7 +355,8 @@ final class ServerArchitectureTest {
                                         "org.jspecify..",
                                         "io.vertx..",
                                         "io.netty..",
-                                        "com.fasterxml..",
+                                        "tools.jackson..",
+                                        "org.snakeyaml..",
                                         "picocli.."))
                         .toArray(String[]::new));
     }

@@ -21,9 +21,12 @@ record YamlTree(String file, YAMLParser parser) {
     /** More than any valid file needs, and small enough to avoid a stack overflow. */
     private static final int MAX_DEPTH = 16;
 
-    /** With the default schema, {@code ~} would be text instead of null. */
+    /** With the default schema, {@code ~} would be text instead of null. This class reports a duplicate key itself, with its path. */
     private static final YAMLFactory YAML = YAMLFactory.builder()
-            .loadSettings(LoadSettings.builder().setSchema(new CoreSchema()).build())
+            .loadSettings(LoadSettings.builder()
+                    .setSchema(new CoreSchema())
+                    .setAllowDuplicateKeys(true)
+                    .build())
             .build();
 
     private static final Pattern PROBLEM_LINE = Pattern.compile("^ in .*, line (\\d{1,7}), column", Pattern.MULTILINE);

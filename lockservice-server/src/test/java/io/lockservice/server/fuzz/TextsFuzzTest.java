@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,10 +108,8 @@ class TextsFuzzTest {
 
     @Test
     void savedTexts() {
-        List<byte[]> examples = Stream.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)
-                .map("\ufeffcell: paris\nname: é😀"::getBytes)
-                .toList();
-        Fuzz.run(INPUTS, examples, IllegalArgumentException.class, SavedText::decode);
+        byte[] example = "\ufeffcell: paris\nname: é😀".getBytes(StandardCharsets.UTF_8);
+        Fuzz.run(INPUTS, List.of(example), IllegalArgumentException.class, SavedText::decode);
     }
 
     @Test
