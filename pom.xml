@@ -183,6 +183,12 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- Jackson names version 3.0.1, which throws if a character such as an emoji crosses the end of its buffer. -->
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>3.2</version>
+      </dependency>
       <dependency>
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>

@@ -505,6 +505,14 @@ class ConfigFileTest {
         assertEquals("::1", read(replica).replicas().get(0).host());
     }
 
+    /** The parser reads 1,024 characters at a time, and an emoji takes two. */
+    @Test
+    void anEmojiMayBeAtAnyPositionOfAComment() throws IOException {
+        for (int spaces = 1_015; spaces < 1_030; spaces++) {
+            assertEquals(read(MINIMAL), read("#" + " ".repeat(spaces) + "\ud83d\udd12\n" + MINIMAL));
+        }
+    }
+
     @Test
     void aFileMayBeSavedOnWindows() throws IOException {
         Path file = Files.writeString(directory.resolve("saved.yaml"), "\ufeff" + MINIMAL.replace("\n", "\r\n"));

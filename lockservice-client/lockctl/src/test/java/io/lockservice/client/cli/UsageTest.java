@@ -66,6 +66,7 @@ class UsageTest {
                     ls --timeout 0,5                          | 0,5' is not a duration
                     ls --timeout 1.2.3s                       | 1.2.3s' is not a duration
                     ls --timeout 2h                           | --timeout must be 0.1 to 3600 seconds, not 7200
+                    ls --timeout 9999999999999d               | 9999999999999d' is not a duration
                     ls --timeout 1h30m                        | --timeout must be 0.1 to 3600 seconds, not 5400
                     ls --timeout 2days                        | --timeout must be 0.1 to 3600 seconds, not 172800
                     ls --timeout .05s                         | --timeout must be 0.1 to 3600 seconds, not 0.05

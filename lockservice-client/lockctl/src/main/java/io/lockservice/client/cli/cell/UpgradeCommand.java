@@ -38,7 +38,11 @@ public final class UpgradeCommand {
             JsonNode answer = shell().call(
                             client, reason.on(CellApi.finishUpgrade()).raw())
                     .json();
-            shell().print(answer, () -> console().line("the upgrade is finished; no member can go back"));
+            shell().print(
+                            answer,
+                            () -> console()
+                                    .line(
+                                            "the upgrade is finished; no member can go back to an earlier protocol version"));
             return ExitStatus.DONE;
         }
     }

@@ -33,7 +33,7 @@ public final class Durations {
         return ms / MS_PER_SECOND;
     }
 
-    /** Parses a duration in which each number has a unit, such as {@code 1h30m} or {@code 2 days}. Returns -1 for any other text. */
+    /** Parses a duration in which each number has a unit, such as {@code 1h30m} or {@code 2 days}. Returns -1 for any other text, and on overflow. */
     public static long withUnitsMs(String text) {
         Matcher part = PART.matcher(text);
         double ms = 0;
@@ -44,7 +44,7 @@ public final class Durations {
             ms += Double.parseDouble(part.group(1)) * unitMs(part.group(2));
             part.region(part.end(), text.length());
         } while (part.regionStart() < text.length());
-        return Math.round(ms);
+        return ms < Long.MAX_VALUE ? Math.round(ms) : -1;
     }
 
     private static long unitMs(String unit) {
