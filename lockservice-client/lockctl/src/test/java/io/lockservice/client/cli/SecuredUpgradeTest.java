@@ -45,7 +45,7 @@ class SecuredUpgradeTest {
             run("b-api", "acl add b b-api").done();
 
             run("acl strict").done();
-            run("b-api", "acl add b a-web").failed(1, "b-api");
+            run("b-api", "acl add b a-web").failed(1, "only operators may write");
             assertFalse(run("status").done().out().contains("strict ACLs are off"));
             run("a-web", "cat /ls/local/logged/text").done();
             // The cell finds the old sessions, although they have not recorded their principal.
