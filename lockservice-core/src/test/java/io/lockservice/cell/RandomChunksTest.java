@@ -115,26 +115,25 @@ final class RandomChunksTest {
 
     /** Without revisions and tokens, which depend on the number and order of the chunks. */
     private static String answer(StateMachine machine, ClientCall read) {
-        Reply reply = machine.query(read, Elapsed.UNKNOWN);
-        if (reply instanceof Reply.Node node) {
-            return text(node.stat());
-        } else if (reply instanceof Reply.Children page) {
-            return page.children().stream().map(RandomChunksTest::text).toList().toString();
-        } else if (reply instanceof Reply.Descendants page) {
-            return page.descendants().stream()
-                    .map(each -> text(each.stat()))
-                    .toList()
-                    .toString();
-        } else if (reply instanceof Reply.Versions page) {
-            return page.versions().stream()
-                    .map(each -> each.name() + " " + each.change() + " " + each.principal())
-                    .sorted()
-                    .toList()
-                    .toString();
-        } else if (reply instanceof Reply.LockState lock) {
-            return text(machine.state().namespace().at(new Name(lock.name())).lock());
-        }
-        return ((Reply.Failed) reply).problem().code().label();
+        return switch (machine.query(read, Elapsed.UNKNOWN)) {
+            case Reply.Node node -> text(node.stat());
+            case Reply.Children page ->
+                page.children().stream().map(RandomChunksTest::text).toList().toString();
+            case Reply.Descendants page ->
+                page.descendants().stream()
+                        .map(each -> text(each.stat()))
+                        .toList()
+                        .toString();
+            case Reply.Versions page ->
+                page.versions().stream()
+                        .map(each -> each.name() + " " + each.change() + " " + each.principal())
+                        .sorted()
+                        .toList()
+                        .toString();
+            case Reply.LockState lock ->
+                text(machine.state().namespace().at(new Name(lock.name())).lock());
+            case Reply other -> ((Reply.Failed) other).problem().code().label();
+        };
     }
 
     private static String text(Stat stat) {

@@ -316,21 +316,22 @@ public final class ScriptedReplica {
     }
 
     private void carryOut(Effect effect) {
-        if (effect instanceof Effect.Send send) {
-            CellId sent = running().identity().id();
-            cellId = sent.isKnown() ? sent : cellId;
-            cell.send(new ScriptedCell.Sent(id, dataIncarnation, sent, version, send.to(), send.message()));
-        } else if (effect instanceof Effect.Respond respond) {
-            answers.put(respond.callId(), respond.answer());
-        } else if (effect instanceof Effect.StopReplica stop) {
-            stopReason = stop.reason();
-            if (stop.distrusted()) {
-                kill();
-            } else {
-                stop();
+        switch (effect) {
+            case Effect.Send send -> {
+                CellId sent = running().identity().id();
+                cellId = sent.isKnown() ? sent : cellId;
+                cell.send(new ScriptedCell.Sent(id, dataIncarnation, sent, version, send.to(), send.message()));
             }
-        } else {
-            disk.carryOut(effect, settings.getInt(FILES_MAX_CONTENT_BYTES));
+            case Effect.Respond respond -> answers.put(respond.callId(), respond.answer());
+            case Effect.StopReplica stop -> {
+                stopReason = stop.reason();
+                if (stop.distrusted()) {
+                    kill();
+                } else {
+                    stop();
+                }
+            }
+            default -> disk.carryOut(effect, settings.getInt(FILES_MAX_CONTENT_BYTES));
         }
     }
 }

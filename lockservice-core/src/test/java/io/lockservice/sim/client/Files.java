@@ -68,18 +68,19 @@ public final class Files {
         FileAnswer answer = answer(reply, call);
         operations++;
         file.history.add(Operation.answered(call, answer, told.firstSentNanos(), told.answeredNanos()));
-        if (answer instanceof FileAnswer.Found found) {
-            file.lastSeen = found;
-        } else if (answer instanceof FileAnswer.Written written && call instanceof FileCall.Write write) {
-            file.lastSeen = new FileAnswer.Found(write.content(), written.instance(), written.generation());
-            exactlyOnce.wrote(
-                    file.name.path(), Long.toString(write.content()), written.instance(), written.generation());
-        } else if (answer instanceof FileAnswer.Mismatch mismatch) {
-            file.lastSeen = mismatch.instance() == 0
-                    ? null
-                    : new FileAnswer.Found(0, mismatch.instance(), mismatch.generation());
-        } else {
-            file.lastSeen = null;
+        switch (answer) {
+            case FileAnswer.Found found -> file.lastSeen = found;
+            case FileAnswer.Written written
+            when call instanceof FileCall.Write write -> {
+                file.lastSeen = new FileAnswer.Found(write.content(), written.instance(), written.generation());
+                exactlyOnce.wrote(
+                        file.name.path(), Long.toString(write.content()), written.instance(), written.generation());
+            }
+            case FileAnswer.Mismatch mismatch ->
+                file.lastSeen = mismatch.instance() == 0
+                        ? null
+                        : new FileAnswer.Found(0, mismatch.instance(), mismatch.generation());
+            default -> file.lastSeen = null;
         }
     }
 

@@ -550,37 +550,40 @@ public final class Host {
         if (around.trace.isOn()) {
             note("-> " + effect);
         }
-        if (effect instanceof Effect.Persist persist) {
-            around.observer.persisted(this, persist.record());
-            disk.append(persist.sequence(), persist.record());
-        } else if (effect instanceof Effect.Send send) {
-            around.observer.sent(this, send.to(), send.message());
-            around.network.send(new Network.Sender(id(), dataIncarnation, version, sentId), send.to(), send.message());
-        } else if (effect instanceof Effect.Respond respond) {
-            Consumer<Answer> caller = openCalls.remove(respond.callId());
-            if (caller == null) {
-                throw new IllegalStateException(
-                        "replica " + id() + " answers call " + respond.callId() + ", which is not open");
+        switch (effect) {
+            case Effect.Persist persist -> {
+                around.observer.persisted(this, persist.record());
+                disk.append(persist.sequence(), persist.record());
             }
-            caller.accept(respond.answer());
-        } else if (effect instanceof Effect.ReadLog wanted) {
-            read(wanted.read(), incarnation);
-        } else if (effect instanceof Effect.TakeCheckpoint take) {
-            disk.checkpoints()
-                    .take(
-                            settings.cell(),
-                            take.checkpoint(),
-                            take.kept(),
-                            name -> offer(new Input.CheckpointTaken(name)),
-                            () -> offer(new Input.CheckpointRefused(
-                                    take.checkpoint().slot(), "the disk is full")));
-        } else if (effect instanceof Effect.StopReplica) {
-            around.scheduler.after(0, this::crash);
-        } else if (effect instanceof Effect.DropLog drop) {
-            disk.checkpoints().expectDroppable(drop.throughSlot());
-            disk.drop(drop.throughSlot());
-        } else {
-            transfer(effect);
+            case Effect.Send send -> {
+                around.observer.sent(this, send.to(), send.message());
+                around.network.send(
+                        new Network.Sender(id(), dataIncarnation, version, sentId), send.to(), send.message());
+            }
+            case Effect.Respond respond -> {
+                Consumer<Answer> caller = openCalls.remove(respond.callId());
+                if (caller == null) {
+                    throw new IllegalStateException(
+                            "replica " + id() + " answers call " + respond.callId() + ", which is not open");
+                }
+                caller.accept(respond.answer());
+            }
+            case Effect.ReadLog wanted -> read(wanted.read(), incarnation);
+            case Effect.TakeCheckpoint take ->
+                disk.checkpoints()
+                        .take(
+                                settings.cell(),
+                                take.checkpoint(),
+                                take.kept(),
+                                name -> offer(new Input.CheckpointTaken(name)),
+                                () -> offer(new Input.CheckpointRefused(
+                                        take.checkpoint().slot(), "the disk is full")));
+            case Effect.StopReplica _ -> around.scheduler.after(0, this::crash);
+            case Effect.DropLog drop -> {
+                disk.checkpoints().expectDroppable(drop.throughSlot());
+                disk.drop(drop.throughSlot());
+            }
+            default -> transfer(effect);
         }
     }
 
