@@ -57,7 +57,7 @@ final class ConfigCheck {
             ReplicaTls.open(config.tls(), id);
         }
         CellConfig.Member member = config.member(id).orElseThrow();
-        var unused = new LoginRules(config.zooKeeperLogins(), member);
+        var _ = new LoginRules(config.zooKeeperLogins(), member);
         Exposure.limit(config, member, false);
         return valid + (namesFiles ? " Replica " + id + " can use the files that it names." : "");
     }

@@ -2,7 +2,6 @@ package io.lockservice.server.bus;
 
 import io.lockservice.text.LogThrottle;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
@@ -39,7 +38,7 @@ final class FrameLimit extends ChannelInboundHandlerAdapter {
                         "closing a connection from {0} to the port of the bus: what it sends is not from a replica",
                         context.channel().remoteAddress());
             }
-            ChannelFuture unused = context.close();
+            var _ = context.close();
             return;
         }
         context.fireChannelRead(message);

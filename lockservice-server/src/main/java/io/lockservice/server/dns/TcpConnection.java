@@ -1,7 +1,6 @@
 package io.lockservice.server.dns;
 
 import io.lockservice.server.dns.DnsMetrics.Dropped;
-import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.dns.DnsQuery;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.net.NetSocketInternal;
@@ -100,7 +99,6 @@ final class TcpConnection {
      */
     void breakOff() {
         broken = true;
-        ChannelFuture unused =
-                ((NetSocketInternal) socket).channelHandlerContext().close();
+        var _ = ((NetSocketInternal) socket).channelHandlerContext().close();
     }
 }

@@ -57,7 +57,7 @@ public final class LoopThrottler {
     /** Runs a task after the sockets were read again. A task that is not scheduled would run before that, with all that it adds. */
     public static void afterSockets(Runnable task) {
         ContextInternal loop = ((ContextInternal) Check.present(Vertx.currentContext(), "an event loop")).unwrap();
-        var unused = loop.nettyEventLoop().schedule(() -> loop.dispatch(task), 0, TimeUnit.NANOSECONDS);
+        var _ = loop.nettyEventLoop().schedule(() -> loop.dispatch(task), 0, TimeUnit.NANOSECONDS);
     }
 
     /** Runs a task on {@code loop} after the delay, which may be 0, once the sockets of all clients have tried their writes. */
@@ -65,7 +65,7 @@ public final class LoopThrottler {
         Runnable await =
                 () -> ClientSockets.awaitTurn(loop.owner()).onComplete(_ -> loop.runOnContext(_ -> task.run()));
         if (delayMs == 0 && loop instanceof ContextInternal own) {
-            var unused = own.nettyEventLoop().schedule(await, 0, TimeUnit.NANOSECONDS);
+            var _ = own.nettyEventLoop().schedule(await, 0, TimeUnit.NANOSECONDS);
         } else {
             loop.owner().setTimer(Math.max(1, delayMs), _ -> await.run());
         }

@@ -262,14 +262,12 @@ public final class Authenticator {
 
     /** Whether the credentials of {@code identity} are still valid. They can expire, tokens can be deleted or reassigned, keys deleted, and certificates revoked. */
     public boolean accept(Identity identity, long unixMs) {
-        boolean isKnown = true;
-        if (identity.credentials() == Credentials.TOKEN) {
-            isKnown = tokens != null && tokens.value().stillHas(identity.principal(), identity.checkedWith());
-        } else if (identity.credentials() == Credentials.JWT) {
-            isKnown = jwts != null && jwts.isCurrent(identity.checkedWith());
-        } else if (identity.credentials() == Credentials.CERTIFICATE) {
-            isKnown = whyEnded(identity, unixMs) == null;
-        }
+        boolean isKnown = switch (identity.credentials()) {
+            case NONE -> true;
+            case TOKEN -> tokens != null && tokens.value().stillHas(identity.principal(), identity.checkedWith());
+            case JWT -> jwts != null && jwts.isCurrent(identity.checkedWith());
+            case CERTIFICATE -> whyEnded(identity, unixMs) == null;
+        };
         return isKnown && unixMs < identity.expiresAtMs();
     }
 
@@ -307,7 +305,7 @@ public final class Authenticator {
      */
     public List<ConfigException> reload() {
         fetchedKeys().forEach(each -> {
-            var unused = each.fetchSoon();
+            var _ = each.fetchSoon();
         });
         List<ConfigException> problems = new ArrayList<>();
         for (Watched<?> file : files()) {

@@ -40,8 +40,8 @@ record KeyDownload(KeySource source, @Nullable String issuer, Duration limit) {
 
     /** Throws a {@link ConfigException} if the CA or the token cannot be used. */
     void checkFiles() {
-        var unusedTrust = trust();
-        var unusedHeaders = headers(source.address());
+        var _ = trust();
+        var _ = headers(source.address());
     }
 
     /** The document with the keys. */

@@ -3,7 +3,6 @@ package io.lockservice.server.sockets;
 import io.lockservice.check.Check;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.IoHandlerFactory;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -79,7 +78,7 @@ public final class ClientSockets {
         ContextInternal replica = (ContextInternal) Check.present(Vertx.currentContext(), "an event loop");
         Queue<Channel> listeners = ((SocketTransport) replica.owner().transport()).clients().listeners;
         while (!listeners.isEmpty()) {
-            ChannelFuture unused = listeners.remove().close();
+            var _ = listeners.remove().close();
         }
     }
 

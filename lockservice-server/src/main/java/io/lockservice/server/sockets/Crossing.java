@@ -113,7 +113,7 @@ final class Crossing {
                 begun = batches.remove().iterator();
             }
             if (System.nanoTime() - startNanos > TURN_NANOS && !to.isShuttingDown()) {
-                var unused = to.schedule(this::runBatches, 0, TimeUnit.NANOSECONDS);
+                var _ = to.schedule(this::runBatches, 0, TimeUnit.NANOSECONDS);
                 return;
             }
             run(begun.next());

@@ -120,7 +120,7 @@ final class HandshakeQueue {
         maxArriving = tookNanos > FAR_BEHIND_NANOS ? AT_ONCE : Math.min(ARRIVING, maxArriving + 1);
         if (tookNanos > BEHIND_NANOS) {
             pauses++;
-            var unused = loop.schedule(this::endPause, Math.min(tookNanos, MAX_PAUSE_NANOS), TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(this::endPause, Math.min(tookNanos, MAX_PAUSE_NANOS), TimeUnit.NANOSECONDS);
         }
         plan();
     }
@@ -146,7 +146,7 @@ final class HandshakeQueue {
         if (!isPlanned && canRunStep()) {
             isPlanned = true;
             // A scheduled task runs only after the loop has read its sockets again.
-            var unused = loop.schedule(this::runSteps, 0, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(this::runSteps, 0, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -164,7 +164,7 @@ final class HandshakeQueue {
     private Runnable takeFresh() {
         if (isShareDue) {
             isShareDue = false;
-            var unused = loop.schedule(this::renewShare, SHARE_NANOS, TimeUnit.NANOSECONDS);
+            var _ = loop.schedule(this::renewShare, SHARE_NANOS, TimeUnit.NANOSECONDS);
         }
         return fresh.take();
     }

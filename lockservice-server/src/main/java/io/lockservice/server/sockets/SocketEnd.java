@@ -4,7 +4,6 @@ import io.lockservice.check.Check;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -84,7 +83,7 @@ final class SocketEnd extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         ended(cause);
-        ChannelFuture unused = socket.close();
+        var _ = socket.close();
     }
 
     private void ended(@Nullable Throwable cause) {
@@ -121,7 +120,7 @@ final class SocketEnd extends ChannelInboundHandlerAdapter {
     /** Closes the socket now. TLS would first wait until the client has read everything. */
     void cutOff() {
         if (socket.isOpen()) {
-            ChannelFuture unused = socket.pipeline().firstContext().close();
+            var _ = socket.pipeline().firstContext().close();
         }
     }
 }

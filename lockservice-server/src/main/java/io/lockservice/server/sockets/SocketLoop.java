@@ -34,7 +34,7 @@ record SocketLoop(
         Crossing toPorts = new Crossing(thread, replica);
         Crossing toSockets = new Crossing(replica, thread);
         Executor afterReplica = task -> toPorts.add(() -> {
-            var unused = replica.schedule(() -> toSockets.add(task), 0, TimeUnit.NANOSECONDS);
+            var _ = replica.schedule(() -> toSockets.add(task), 0, TimeUnit.NANOSECONDS);
         });
         return new SocketLoop(
                 thread,
@@ -70,7 +70,7 @@ record SocketLoop(
     Future<Void> awaitTurn() {
         Promise<Void> read = Promise.promise();
         toSockets.add(() -> {
-            var unused = thread.schedule(() -> toPorts.add(read::complete), 0, TimeUnit.NANOSECONDS);
+            var _ = thread.schedule(() -> toPorts.add(read::complete), 0, TimeUnit.NANOSECONDS);
         });
         return read.future();
     }

@@ -1,7 +1,6 @@
 package io.lockservice.server.sockets;
 
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
@@ -54,7 +53,7 @@ final class SocketMove extends ChannelInboundHandlerAdapter {
         socket.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
         if (hasInputEnded || ((DuplexChannel) socket).isInputShutdown()) {
             socket.eventLoop().execute(() -> {
-                ChannelFuture unused = socket.close();
+                var _ = socket.close();
             });
         }
     }
@@ -72,7 +71,7 @@ final class SocketMove extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        ChannelFuture unused = context.close();
+        var _ = context.close();
     }
 
     @Override

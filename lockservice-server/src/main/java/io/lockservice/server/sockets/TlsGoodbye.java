@@ -1,6 +1,5 @@
 package io.lockservice.server.sockets;
 
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
@@ -21,7 +20,7 @@ final class TlsGoodbye extends ChannelInboundHandlerAdapter {
         } else {
             // The port first finishes this read, which may have a request.
             context.executor().execute(() -> {
-                ChannelFuture unused = context.close();
+                var _ = context.close();
             });
         }
     }

@@ -3,7 +3,6 @@ package io.lockservice.server.sockets;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -218,7 +217,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     }
 
     private void close() {
-        ChannelFuture unused = socket.close();
+        var _ = socket.close();
     }
 
     private void report(String why) {

@@ -1,11 +1,9 @@
 package io.lockservice.server.tls;
 
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import io.netty.util.concurrent.Future;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +46,7 @@ final class BusHandler extends SslHandler {
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
             // This listener runs before the first byte passes in either direction.
-            Future<?> unused = handshakeFuture().addListener(ended -> {
+            var _ = handshakeFuture().addListener(ended -> {
                 if (ended.isSuccess()) {
                     chain = CommonName.chainOfPeer(engine().getSession());
                     Runnable again = () -> context.executor().execute(() -> check(context));
@@ -67,7 +65,7 @@ final class BusHandler extends SslHandler {
                 engine().getSession().invalidate();
                 context.fireExceptionCaught(new SSLException(
                         "the certificate of '" + CommonName.ofPeer(engine().getSession()) + "' " + why));
-                ChannelFuture unused = context.close();
+                var _ = context.close();
             }
         }
 

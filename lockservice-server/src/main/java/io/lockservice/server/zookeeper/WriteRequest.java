@@ -128,7 +128,7 @@ final class WriteRequest {
     private Runnable read(int type, FrameReader in) {
         String path = in.text();
         extraBytes += 2L * path.length();
-        switch (type) {
+        return switch (type) {
             case OpCode.CREATE, OpCode.CREATE_2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> {
                 byte[] data = in.bytes();
                 ZnodeAcl acl = ZnodeAcl.read(in);
@@ -136,12 +136,12 @@ final class WriteRequest {
                 if (type == OpCode.CREATE_TTL) {
                     in.int64();
                 }
-                return () -> create(path, data, acl, flags);
+                yield () -> create(path, data, acl, flags);
             }
             case OpCode.SET_DATA -> {
                 byte[] data = in.bytes();
                 Long version = version(in);
-                return switch (path) {
+                yield switch (path) {
                     case Znodes.ZXID -> () -> raiseZxid(data);
                     case Znodes.COUNTS -> () -> raiseCounts(data);
                     default -> () -> setData(path, data, version);
@@ -150,19 +150,19 @@ final class WriteRequest {
             case OpCode.SET_ACL -> {
                 ZnodeAcl acl = ZnodeAcl.read(in);
                 Long version = version(in);
-                return () -> setAcl(path, acl, version);
+                yield () -> setAcl(path, acl, version);
             }
             case OpCode.DELETE -> {
                 Long version = version(in);
-                return () -> delete(path, version);
+                yield () -> delete(path, version);
             }
             case OpCode.CHECK -> {
                 Long version = version(in);
-                return () -> operations.add(
+                yield () -> operations.add(
                         expect(znodes.name(path, ErrorCode.BAD_ARGUMENTS), ZnodeAcl.Permission.READ, version, null));
             }
             default -> throw new Disconnect(Reason.MALFORMED, "a multi cannot have a part of type " + type);
-        }
+        };
     }
 
     private static @Nullable Long version(FrameReader in) {

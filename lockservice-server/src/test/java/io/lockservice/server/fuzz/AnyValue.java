@@ -53,7 +53,7 @@ final class AnyValue {
             for (Class<?> kind : kinds) {
                 try {
                     byte[] bytes = encode.apply(type.cast(values.of(kind, 0)));
-                    Object unused = decode.apply(bytes);
+                    var _ = decode.apply(bytes);
                     examples.add(bytes);
                     made.add(kind);
                 } catch (RuntimeException notValid) {

@@ -508,7 +508,7 @@ final class AuthenticationTest {
                     }
                 })
                 .get(20, TimeUnit.SECONDS);
-        var unused = channel.sendText("{\"id\":1,\"method\":\"PUT\",\"path\":\"/v1/files/ls/paris/a\"}", true);
+        var _ = channel.sendText("{\"id\":1,\"method\":\"PUT\",\"path\":\"/v1/files/ls/paris/a\"}", true);
         assertEquals("alice", server.replica.next().call().principal());
         return closed;
     }

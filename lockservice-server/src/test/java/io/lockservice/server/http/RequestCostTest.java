@@ -15,6 +15,7 @@ import io.lockservice.server.channel.ChannelClient;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -118,7 +119,7 @@ final class RequestCostTest extends ResourceTest {
     /** Judges the best of three rounds, because a timer on the event loop can load or link code during any one of them. */
     private void atMost(long mostBytes, Exchange exchange) {
         run(exchange);
-        long bytes = Math.min(bytesOf(exchange), Math.min(bytesOf(exchange), bytesOf(exchange)));
+        long bytes = LongStream.generate(() -> bytesOf(exchange)).limit(3).min().orElseThrow();
         assertTrue(bytes <= mostBytes, () -> "a request needs " + bytes + " bytes of memory");
     }
 

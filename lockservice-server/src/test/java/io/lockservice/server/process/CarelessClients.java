@@ -315,7 +315,7 @@ final class CarelessClients {
 
     private static void awaitReplyOrEnd(Socket socket) throws IOException {
         try {
-            int unused = socket.getInputStream().read();
+            var _ = socket.getInputStream().read();
         } catch (SocketException cutOff) {
             // The replica may close the connection of a client that does not read.
         }

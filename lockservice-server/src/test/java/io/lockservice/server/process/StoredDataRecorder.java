@@ -181,14 +181,16 @@ final class StoredDataRecorder {
         RetryingClient writer = client(1, "operator").staying();
         CompletableFuture<Void> writes = CompletableFuture.runAsync(() -> {
             try {
-                while (writer.tryOnce(
-                                        "PUT",
-                                        late(acknowledged.get() + 1),
-                                        null,
-                                        new byte[1],
-                                        UUID.randomUUID().toString())
-                                instanceof RetryingClient.Answer answer
-                        && answer.status() == 201) {
+                while (true) {
+                    RetryingClient.Answer answer = writer.tryOnce(
+                            "PUT",
+                            late(acknowledged.get() + 1),
+                            null,
+                            new byte[1],
+                            UUID.randomUUID().toString());
+                    if (answer == null || answer.status() != 201) {
+                        return;
+                    }
                     acknowledged.incrementAndGet();
                 }
             } catch (InterruptedException e) {

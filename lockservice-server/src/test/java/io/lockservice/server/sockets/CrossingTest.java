@@ -20,7 +20,7 @@ final class CrossingTest {
         List<String> order = new CopyOnWriteArrayList<>();
         loop.execute(() -> {
             crossing.add(() -> {
-                var unused = loop.schedule(() -> order.add("heartbeat"), 0, TimeUnit.NANOSECONDS);
+                var _ = loop.schedule(() -> order.add("heartbeat"), 0, TimeUnit.NANOSECONDS);
                 crossing.add(() -> order.add("next batch"));
                 long startNanos = System.nanoTime();
                 until("the turn is over", () -> System.nanoTime() - startNanos > Crossing.TURN_NANOS);
@@ -32,7 +32,7 @@ final class CrossingTest {
                     List.of("heartbeat", "same batch", "next batch"),
                     until("all have run", () -> order, all -> all.size() == 3));
         } finally {
-            var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
         }
     }
 }

@@ -68,7 +68,7 @@ final class HandshakeQueueTest {
                 queue.compute(signatures::acquireUninterruptibly);
             }
             queue.add(() -> done.add("handshake"), false);
-            var unused = loop.schedule(() -> done.add("next iteration"), 0, TimeUnit.SECONDS);
+            var _ = loop.schedule(() -> done.add("next iteration"), 0, TimeUnit.SECONDS);
         });
         String first = done.take();
         signatures.release(HandshakeQueue.AT_ONCE);
@@ -141,9 +141,9 @@ final class HandshakeQueueTest {
     @Test
     void silentClientsDelayFurtherHandshakesOnlyForAMoment() throws Exception {
         loop.execute(() -> {
-            var unused = loop.schedule(() -> done.add("moment"), 50, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(() -> done.add("moment"), 50, TimeUnit.MILLISECONDS);
             for (int i = 0; i < HandshakeQueue.UNANSWERED; i++) {
-                var unusedAnswer = queue.awaitAnswer();
+                var _ = queue.awaitAnswer();
             }
             queue.add(() -> done.add("new"), false);
         });
@@ -170,7 +170,7 @@ final class HandshakeQueueTest {
             // Only a task that the loop schedules itself must wait for the next iteration.
             Semaphore iterated = new Semaphore(0);
             loop.execute(() -> {
-                var unused = loop.schedule(() -> iterated.release(), 0, TimeUnit.NANOSECONDS);
+                var _ = loop.schedule(() -> iterated.release(), 0, TimeUnit.NANOSECONDS);
             });
             iterated.acquire();
         }

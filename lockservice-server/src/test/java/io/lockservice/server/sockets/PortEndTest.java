@@ -58,8 +58,8 @@ final class PortEndTest {
         try (Socket client = connect(socket -> socket.handler(request -> {
             ChannelHandlerContext port =
                     ((ConnectionBase) socket).channel().pipeline().firstContext();
-            var unusedWrite = port.writeAndFlush(reply);
-            var unusedClose = port.close();
+            var _ = port.writeAndFlush(reply);
+            var _ = port.close();
             stepEnds.join();
         }))) {
             client.getOutputStream().write(7);

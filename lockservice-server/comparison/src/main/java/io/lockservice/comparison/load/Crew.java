@@ -113,7 +113,7 @@ public final class Crew implements AutoCloseable {
     private void begin(int client, Participant participant, long beginNanos, Semaphore free)
             throws InterruptedException {
         try {
-            var unused = operation.begin(participant).whenComplete((_, failure) -> {
+            var _ = operation.begin(participant).whenComplete((_, failure) -> {
                 recorder.ended(client, beginNanos, System.nanoTime(), failure);
                 free.release();
             });

@@ -103,7 +103,7 @@ final class EnsembleClient implements Client {
                 "/" + file,
                 event -> {
                     if (event.getType() == Watcher.Event.EventType.NodeDataChanged) {
-                        var unused = content(event.getPath()).thenRun(told);
+                        var _ = content(event.getPath()).thenRun(told);
                     }
                 },
                 AddWatchMode.PERSISTENT);

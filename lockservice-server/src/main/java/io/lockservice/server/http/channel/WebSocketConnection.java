@@ -145,7 +145,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
             } else if (frame instanceof BinaryWebSocketFrame) {
                 listener.refused("a message is text, and not binary");
             } else if (frame instanceof PingWebSocketFrame && netty.channel().isWritable()) {
-                ChannelFuture unused = netty.writeAndFlush(
+                var _ = netty.writeAndFlush(
                         new PongWebSocketFrame(frame.content().retain()));
             }
         } finally {
@@ -179,7 +179,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
             close(CloseCode.POLICY, "no response to a ping");
         } else if (silentForMs > pingAfterMs && !pinged) {
             pinged = true;
-            ChannelFuture unused = netty.writeAndFlush(new PingWebSocketFrame());
+            var _ = netty.writeAndFlush(new PingWebSocketFrame());
         }
     }
 
@@ -200,7 +200,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
                 ? netty.voidPromise()
                 : netty.newPromise().addListener(_ -> unread.sent(0));
         // A failed write closes the connection, and the listener learns of that.
-        ChannelFuture unused = netty.write(new TextWebSocketFrame(true, 0, text), written);
+        var _ = netty.write(new TextWebSocketFrame(true, 0, text), written);
         if (!flushing) {
             flushing = true;
             netty.executor().execute(flush);
@@ -270,7 +270,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
     /** Sends what is still waiting and closes the connection. */
     void close(int code, String reason) {
         if (open) {
-            ChannelFuture unused = end(new CloseWebSocketFrame(code, reason));
+            var _ = end(new CloseWebSocketFrame(code, reason));
         }
     }
 
@@ -284,7 +284,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void cutOff() {
-        ChannelFuture unused = netty.close();
+        var _ = netty.close();
     }
 
     /** Sends the last frame. If the client does not read or confirm it in time, cuts it off. */
@@ -310,6 +310,6 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
     /** A frame may be above the maximum size, for example. Netty has then said so to the client. */
     @Override
     public void exceptionCaught(ChannelHandlerContext from, Throwable broken) {
-        ChannelFuture unused = netty.close();
+        var _ = netty.close();
     }
 }

@@ -14,7 +14,6 @@ import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.sockets.ClientSockets;
 import io.lockservice.server.tls.CommonName;
-import io.netty.channel.ChannelFuture;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -265,7 +264,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
     /** Counts what {@code write} sends until the client has received it. A client may also send many requests before it reads. */
     private void counted(int bytes, Supplier<Future<Void>> write) {
         if (bytes < ReplyQueue.SMALL_BYTES && !response.writeQueueFull()) {
-            Future<Void> unused = write.get();
+            var _ = write.get();
             return;
         }
         ReplyQueue.Reader reader = caller.replies();
@@ -293,8 +292,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
 
     /** To close the connection through Vert.x would first wait until the client has read everything. */
     private static void close(HttpConnection connection) {
-        ChannelFuture unused =
-                ((ConnectionBase) connection).channelHandlerContext().close();
+        var _ = ((ConnectionBase) connection).channelHandlerContext().close();
     }
 
     private Future<Void> send(int status, @Nullable Body body) {

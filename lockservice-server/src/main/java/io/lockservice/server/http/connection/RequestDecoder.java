@@ -84,7 +84,7 @@ final class RequestDecoder extends VertxHttpRequestDecoder {
         int needed = netty.isRemoved() ? 0 : neededBytes();
         if (needed > 0 && !room.take(needed)) {
             // Not through Vert.x, which would wait for a client that does not read.
-            var unused = netty.close();
+            var _ = netty.close();
         }
     }
 

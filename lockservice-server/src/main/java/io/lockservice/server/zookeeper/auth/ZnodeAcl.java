@@ -168,7 +168,7 @@ public record ZnodeAcl(List<Entry> entries) {
 
     private static boolean isSubject(String name) {
         try {
-            var unused = new X500Principal(name);
+            var _ = new X500Principal(name);
             return true;
         } catch (IllegalArgumentException wrong) {
             return false;

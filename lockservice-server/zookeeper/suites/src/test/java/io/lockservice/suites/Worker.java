@@ -68,7 +68,7 @@ final class Worker {
                     .redirectOutput(Redirect.appendTo(log.toFile()))
                     .start();
             // A process that cannot start must not keep us waiting.
-            var unused = process.onExit().thenRun(() -> close(listener));
+            var _ = process.onExit().thenRun(() -> close(listener));
             listener.setSoTimeout((int) group.limit().toMillis());
             try (Socket socket = listener.accept()) {
                 serve(socket);
