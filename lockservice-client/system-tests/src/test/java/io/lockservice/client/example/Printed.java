@@ -22,7 +22,7 @@ final class Printed implements AutoCloseable {
                 lines.add(String.valueOf(line));
             }
 
-            /** {@code IO.println} calls this overload. */
+            // IO.println calls this overload.
             @Override
             public void println(@Nullable Object line) {
                 lines.add(String.valueOf(line));

@@ -216,45 +216,31 @@ final class Transcriber implements AutoCloseable {
     }
 
     private String text(Object reply) {
-        if (reply instanceof MultiResponse multi) {
-            return multi.getResultList().stream()
-                    .map(part -> part.getType() + ":" + text(part))
-                    .toList()
-                    .toString();
-        } else if (reply instanceof CreateResponse made) {
-            return made(made.getPath(), null);
-        } else if (reply instanceof Create2Response made) {
-            return made(made.getPath(), made.getStat());
-        } else if (reply instanceof OpResult.CreateResult made) {
-            return made(made.getPath(), made.getStat());
-        } else if (reply instanceof SetDataResponse set) {
-            return text(set.getStat());
-        } else if (reply instanceof OpResult.SetDataResult set) {
-            return text(set.getStat());
-        } else if (reply instanceof SetACLResponse set) {
-            return text(set.getStat());
-        } else if (reply instanceof ExistsResponse node) {
-            return text(node.getStat());
-        } else if (reply instanceof GetDataResponse node) {
-            return Arrays.toString(node.getData()) + text(node.getStat());
-        } else if (reply instanceof OpResult.GetDataResult node) {
-            return Arrays.toString(node.getData()) + text(node.getStat());
-        } else if (reply instanceof GetACLResponse node) {
-            return node.getAcl() + text(node.getStat());
-        } else if (reply instanceof GetChildrenResponse list) {
-            return sorted(list.getChildren());
-        } else if (reply instanceof GetChildren2Response list) {
-            return sorted(list.getChildren()) + text(list.getStat());
-        } else if (reply instanceof OpResult.GetChildrenResult list) {
-            return sorted(list.getChildren());
-        } else if (reply instanceof GetEphemeralsResponse list) {
-            return sorted(list.getEphemerals());
-        } else if (reply instanceof OpResult.ErrorResult error) {
-            return Code.get(error.getErr()).toString();
-        } else if (reply instanceof Stat stat) {
-            return text(stat);
-        }
-        return reply instanceof OpResult ? "" : reply.toString();
+        return switch (reply) {
+            case MultiResponse multi ->
+                multi.getResultList().stream()
+                        .map(part -> part.getType() + ":" + text(part))
+                        .toList()
+                        .toString();
+            case CreateResponse made -> made(made.getPath(), null);
+            case Create2Response made -> made(made.getPath(), made.getStat());
+            case OpResult.CreateResult made -> made(made.getPath(), made.getStat());
+            case SetDataResponse set -> text(set.getStat());
+            case OpResult.SetDataResult set -> text(set.getStat());
+            case SetACLResponse set -> text(set.getStat());
+            case ExistsResponse node -> text(node.getStat());
+            case GetDataResponse node -> Arrays.toString(node.getData()) + text(node.getStat());
+            case OpResult.GetDataResult node -> Arrays.toString(node.getData()) + text(node.getStat());
+            case GetACLResponse node -> node.getAcl() + text(node.getStat());
+            case GetChildrenResponse list -> sorted(list.getChildren());
+            case GetChildren2Response list -> sorted(list.getChildren()) + text(list.getStat());
+            case OpResult.GetChildrenResult list -> sorted(list.getChildren());
+            case GetEphemeralsResponse list -> sorted(list.getEphemerals());
+            case OpResult.ErrorResult error -> Code.get(error.getErr()).toString();
+            case Stat stat -> text(stat);
+            case OpResult _ -> "";
+            default -> reply.toString();
+        };
     }
 
     private String made(String path, @Nullable Stat stat) {
