@@ -13,7 +13,7 @@ public final class Outcomes {
     private Outcomes() {}
 
     /**
-     * Repeats a call that was already sent until it succeeds or fails for good, as {@link Problems#isDefinite} decides. There is no backoff,
+     * Repeats a call that was already sent until it succeeds or fails permanently, as {@link Problems#isDefinite} decides. There is no backoff,
      * because the timeout of each attempt paces the retries.
      *
      * @param first the result of the first call
