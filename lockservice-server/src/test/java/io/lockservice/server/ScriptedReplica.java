@@ -9,6 +9,8 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.log.DiskSpace;
+import io.lockservice.replica.CellId;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.request.SessionOrigin;
 import io.lockservice.server.driver.CheckpointProgress;
@@ -77,6 +79,27 @@ public final class ScriptedReplica implements ReplicaCalls {
     /** Sets the status from now on. */
     public void status(Supplier<ReplicaStatus> next) {
         status = next;
+    }
+
+    /** Makes the status show this cell id. */
+    public void knowCell(long id, boolean isReady) {
+        status(() -> new ReplicaStatus(
+                "follower",
+                2,
+                isReady,
+                "",
+                1,
+                1,
+                1,
+                1,
+                SEEN,
+                ReplicaStatus.Duties.NONE,
+                ReplicaStatus.Heap.UNLIMITED,
+                DiskSpace.ENOUGH,
+                ReplicaStatus.Locks.NONE,
+                new CellId(id),
+                -1,
+                ReplicaStatus.Hiccups.NONE));
     }
 
     /** Lets this replica know sessions only once somebody has waited for a revision. They then have this origin. */

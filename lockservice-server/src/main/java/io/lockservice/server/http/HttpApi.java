@@ -22,6 +22,7 @@ import io.lockservice.server.http.exchange.Route.Trait;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.http.exchange.TraceLog;
 import io.lockservice.server.http.json.SentEvent;
+import io.lockservice.server.http.request.Header;
 import io.lockservice.server.http.resource.ChannelResource;
 import io.lockservice.server.http.route.RouteTable;
 import io.lockservice.server.http.route.WebRouter;
@@ -283,7 +284,7 @@ public final class HttpApi {
                 }
                 return;
             }
-            @Nullable String authorization = exchange.header("Authorization");
+            @Nullable String authorization = exchange.header(Header.AUTHORIZATION);
             @Nullable
             Identity caller =
                     admission.authenticator().identify(authorization, ClientSockets.tlsOf(request.connection()));
@@ -330,7 +331,7 @@ public final class HttpApi {
             }
             return true;
         }
-        if (String.valueOf(exchange.header("Accept")).contains(SentEvent.STREAM_TYPE)) {
+        if (String.valueOf(exchange.accept()).contains(SentEvent.STREAM_TYPE)) {
             // A browser's EventSource opens a broken stream again, but never one that was refused.
             request.connection().close();
             return false;
@@ -407,7 +408,7 @@ public final class HttpApi {
         begin(request);
         Throwable cause = request.decoderResult().cause();
         HttpRequestTransport transport = new HttpRequestTransport(request, connections, bodies);
-        Exchange exchange = new Exchange(transport, shared, routes.find(request.method(), request.uri()));
+        Exchange exchange = new Exchange(transport, shared, routes.find(transport.method(), transport.target()));
         exchange.guard(() -> {
             if (cause instanceof TooLongHttpLineException) {
                 throw new ProblemException(

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A WebSocket client (RFC 6455) with which a test sends any frames, and reads only when it wants to. Not thread-safe, but one
@@ -65,14 +66,15 @@ public final class WebSocketWire implements AutoCloseable {
         out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
     }
 
-    /** Does the usual handshake. */
-    public void open() throws IOException {
-        List<String> head = handshake(
+    /** Does the usual handshake, with these additional headers. */
+    public void open(String... headers) throws IOException {
+        Stream<String> usual = Stream.of(
                 "Upgrade: websocket",
                 "Connection: Upgrade",
                 "Sec-WebSocket-Version: 13",
                 "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==",
                 "Sec-WebSocket-Protocol: lockservice.v1");
+        List<String> head = handshake(Stream.concat(usual, Stream.of(headers)).toArray(String[]::new));
         if (!head.get(0).startsWith("HTTP/1.1 101 ")) {
             throw new IOException("no channel: " + head);
         }

@@ -4,9 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.log.DiskSpace;
-import io.lockservice.replica.CellId;
-import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.ScriptedReplica;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,31 +13,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class CellIdHeaderTest extends ResourceTest {
     private static final String HEADER = "Lockservice-Cell-Id";
 
-    private void know(long id, boolean isReady) {
-        replica.status(() -> new ReplicaStatus(
-                "follower",
-                2,
-                isReady,
-                "",
-                1,
-                1,
-                1,
-                1,
-                ScriptedReplica.SEEN,
-                ReplicaStatus.Duties.NONE,
-                ReplicaStatus.Heap.UNLIMITED,
-                DiskSpace.ENOUGH,
-                ReplicaStatus.Locks.NONE,
-                new CellId(id),
-                -1,
-                ReplicaStatus.Hiccups.NONE));
-    }
-
     @Test
     void repliesHaveTheIdOnceItIsKnown() {
         replica.answer(call -> ScriptedReplica.SEEN);
         assertNull(server.get("/v1/cell").header(HEADER));
-        know(0xab, true);
+        replica.knowCell(0xab, true);
 
         Wire.Response reply = server.get("/v1/cell", HEADER + ": 00000000000000AB", "Origin: http://dashboard.example");
 
@@ -61,7 +38,7 @@ final class CellIdHeaderTest extends ResourceTest {
         "7, true, 7, bad-request"
     })
     void aRequestWithAnotherIdDoesNotReachTheReplica(long own, boolean isReady, String named, String code) {
-        know(own, isReady);
+        replica.knowCell(own, isReady);
 
         Wire.Response reply = server.send("PUT", "/v1/files/ls/paris/a", "x", HEADER + ": " + named);
 

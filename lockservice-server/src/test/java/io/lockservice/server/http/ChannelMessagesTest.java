@@ -105,7 +105,7 @@ final class ChannelMessagesTest extends ResourceTest {
                 "{'id':1,'method':'GET','path':['/v1']}                                | path",
                 "{'id':1,'method':'GET','path':'/v1/cell','headers':[]}                | headers",
                 "{'id':1,'method':'GET','path':'/v1/cell','headers':{'A':1}}           | header:A",
-                "{'id':1,'method':'GET','path':'/v1/cell','headers':{'A':'1','a':'1'}} | header:a",
+                "{'id':1,'method':'GET','path':'/v1/cell','headers':{'Prefer':'1','prefer':'1'}} | header:prefer",
                 "{'id':1,'method':'GET','path':'/v1/cell','headers':{'A':'\\n'}}       | header:A",
                 "{'id':1,'method':'GET','path':'/v1/cell','headers':{'authorization':'x'}} | header:authorization",
                 "{'id':1,'method':'GET','path':'/v1/cell','headers':{'Lockservice-Timeout-Ms':'x'}} |"
@@ -265,7 +265,7 @@ final class ChannelMessagesTest extends ResourceTest {
     void refusesAPieceThatIsTooLarge() {
         channel.text(
                 "{\"id\":70,\"method\":\"PUT\",\"path\":\"/v1/files/ls/local/x\",\"base64\":\"YQ==\",\"more\":true}");
-        channel.text("{\"id\":70,\"base64\":\"YQ==\",\"headers\":{\"A\":\"b\"},\"more\":true}");
+        channel.text("{\"id\":70,\"base64\":\"YQ==\",\"headers\":{\"Prefer\":\"b\"},\"more\":true}");
         channel.text("{\"id\":70,\"base64\":\"YQ==\"}");
         assertEquals("400 bad-request body", channel.reply(70).outcome());
         assertEquals(0, replica.calls());

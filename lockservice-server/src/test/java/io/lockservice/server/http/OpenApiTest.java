@@ -8,6 +8,7 @@ import io.lockservice.server.description.Description;
 import io.lockservice.server.description.Operation;
 import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.exchange.Route.Trait;
+import io.lockservice.server.http.request.Target;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -119,7 +120,9 @@ final class OpenApiTest {
     @Test
     void everyOperationReachesItsRow() {
         for (Operation operation : operations()) {
-            Route found = server.api().routes().find(HttpMethod.valueOf(operation.method()), operation.samplePath());
+            Route found = server.api()
+                    .routes()
+                    .find(HttpMethod.valueOf(operation.method()), Target.parse(operation.samplePath()));
             assertEquals(operation.toString(), found.toString());
         }
     }

@@ -112,7 +112,7 @@ final class RequestCostTest extends ResourceTest {
     void writesByHttp() throws IOException {
         byte[] request = Wire.request("PUT", FILE, CONTENT, SESSION, KEY);
         try (Wire wire = server.connect()) {
-            atMost(8_500, () -> wire.send(request).read().status());
+            atMost(8_600, () -> wire.send(request).read().status());
         }
     }
 

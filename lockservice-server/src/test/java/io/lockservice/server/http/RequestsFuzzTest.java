@@ -24,6 +24,8 @@ import io.lockservice.local.LocalCell;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.fuzz.Fuzz;
+import io.lockservice.server.http.request.Headers;
+import io.lockservice.server.http.request.Target;
 import io.lockservice.server.http.transport.OwnConnection;
 import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.wire.Feature;
@@ -278,13 +280,13 @@ class RequestsFuzzTest {
         }
 
         @Override
-        public String target() {
-            return target;
+        public Target target() {
+            return Target.parse(target);
         }
 
         @Override
-        public MultiMap headers() {
-            return headers;
+        public Headers headers() {
+            return Headers.of(headers);
         }
 
         @Override

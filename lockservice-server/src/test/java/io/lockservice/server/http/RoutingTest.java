@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.server.channel.ChannelClient;
 import io.lockservice.server.http.exchange.Route;
+import io.lockservice.server.http.request.Target;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,8 +17,18 @@ final class RoutingTest extends ResourceTest {
     @Test
     void noRateCountsADeleteWithoutARoute() {
         for (String path : List.of("/v1/cell", "/v1/nothing")) {
-            assertTrue(server.api().routes().find(HttpMethod.DELETE, path).is(Route.Trait.URGENT), path);
-            assertFalse(server.api().routes().find(HttpMethod.PUT, path).is(Route.Trait.URGENT), path);
+            assertTrue(
+                    server.api()
+                            .routes()
+                            .find(HttpMethod.DELETE, Target.parse(path))
+                            .is(Route.Trait.URGENT),
+                    path);
+            assertFalse(
+                    server.api()
+                            .routes()
+                            .find(HttpMethod.PUT, Target.parse(path))
+                            .is(Route.Trait.URGENT),
+                    path);
         }
     }
 

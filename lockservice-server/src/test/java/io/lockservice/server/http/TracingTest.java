@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.server.LogLines;
 import io.lockservice.server.channel.ChannelClient;
+import io.lockservice.server.http.request.Headers;
+import io.lockservice.server.http.request.Target;
 import io.lockservice.server.http.transport.RequestTransport;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
@@ -80,8 +82,8 @@ final class TracingTest extends ResourceTest {
                     called.add(method.getName());
                     return switch (method.getName()) {
                         case "method" -> HttpMethod.GET;
-                        case "target" -> "/v1/files/ls/paris/a";
-                        case "headers" -> headers;
+                        case "target" -> Target.parse("/v1/files/ls/paris/a");
+                        case "headers" -> Headers.of(headers);
                         case "caller" -> server.everybody();
                         case "bodyBytes", "orderingKey" -> 0L;
                         case "isOver" -> false;

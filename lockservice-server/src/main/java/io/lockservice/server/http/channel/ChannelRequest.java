@@ -3,10 +3,11 @@ package io.lockservice.server.http.channel;
 import io.lockservice.api.Problem;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.http.exchange.Route;
+import io.lockservice.server.http.request.Headers;
+import io.lockservice.server.http.request.Target;
 import io.lockservice.server.http.transport.OwnConnection;
 import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.share.FairLimiter;
-import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -66,8 +67,8 @@ final class ChannelRequest implements RequestTransport {
 
     /** The client decides by the exact path whether a message counts against its window, and both sides must agree. */
     static boolean isKeepAlive(Message.Part message, Route route) {
-        String target = message.path();
-        return route.is(Route.Trait.KEEP_ALIVE) && target != null && target.startsWith("/") && !target.contains("?");
+        Target target = message.target();
+        return route.is(Route.Trait.KEEP_ALIVE) && target != null && target.query() == null;
     }
 
     long startNanos() {
@@ -116,13 +117,13 @@ final class ChannelRequest implements RequestTransport {
     }
 
     @Override
-    public String target() {
-        String path = message.path();
-        return path == null ? "/v1" : path;
+    public Target target() {
+        Target target = message.target();
+        return target == null ? new Target("/v1", null) : target;
     }
 
     @Override
-    public MultiMap headers() {
+    public Headers headers() {
         return message.headers();
     }
 

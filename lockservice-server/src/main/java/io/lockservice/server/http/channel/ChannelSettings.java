@@ -14,6 +14,12 @@ public record ChannelSettings(int windowBytes, int maxRequests, long maxWaitingB
     /** The maximum length of a message in bytes. */
     public static final int MAX_MESSAGE_BYTES = 32 << 10;
 
+    /** An upper bound for the id, the status and the headers of a reply. */
+    static final int MAX_REPLY_HEAD_BYTES = 1_024;
+
+    /** The longest JSON body that a reply carries in one message. */
+    static final int MAX_JSON_BODY_BYTES = MAX_MESSAGE_BYTES - MAX_REPLY_HEAD_BYTES;
+
     /**
      * How long the client may take to confirm that a channel is closed, in seconds. After that the connection is cut.
      */

@@ -4,6 +4,7 @@ import io.lockservice.server.admission.Caller;
 import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.exchange.ServerContext;
+import io.lockservice.server.http.request.Target;
 import io.lockservice.server.sockets.Drainable;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
@@ -25,12 +26,14 @@ public final class Channels {
     private final ChannelSettings settings;
     private final long bodyTimeoutMs;
     private final ServerContext server;
-    private final BiFunction<HttpMethod, String, Route> routes;
+    private final BiFunction<HttpMethod, Target, Route> routes;
 
     private final LoopThrottler sessionTurns;
     private final ChannelMetrics metrics;
     private final LongSupplier nanoClock;
     private final Set<Channel> open = new LinkedHashSet<>();
+    private final MessageReader reader = new MessageReader();
+    private final ReplyText replyText = new ReplyText();
     private long lastOrderingKey;
     private boolean stopping;
 
@@ -45,7 +48,7 @@ public final class Channels {
             ChannelSettings settings,
             long bodyTimeoutMs,
             ServerContext server,
-            BiFunction<HttpMethod, String, Route> routes,
+            BiFunction<HttpMethod, Target, Route> routes,
             ChannelMetrics metrics,
             LongSupplier nanoClock) {
         this.settings = settings;
@@ -59,10 +62,10 @@ public final class Channels {
     }
 
     /** Starts a channel for all requests of {@code caller}. {@code ended} runs once its connection is closed. */
-    public void opened(ServerWebSocket socket, Caller caller, boolean acceptsDrain, Runnable ended) {
+    public void opened(ServerWebSocket socket, Caller caller, ChannelOptions options, Runnable ended) {
         Channel channel;
         try {
-            channel = new Channel(this, socket, caller, acceptsDrain, ended);
+            channel = new Channel(this, socket, caller, options, ended);
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.ERROR, "could not open a channel", e);
             socket.closeHandler(_ -> ended.run()).close((short) CloseCode.INTERNAL);
@@ -118,13 +121,23 @@ public final class Channels {
     /** A message without a method or a path gets the route of an unknown path. */
     Route route(Message.Part part) {
         HttpMethod method = part.method();
-        String path = part.path();
-        return method == null || path == null ? routes.apply(HttpMethod.GET, "") : routes.apply(method, path);
+        Target target = part.target();
+        return method == null || target == null
+                ? routes.apply(HttpMethod.GET, new Target("", null))
+                : routes.apply(method, target);
     }
 
     /** For keep-alives and new sessions. No window limits keep-alives, and after a failure those of all sessions arrive together. */
     LoopThrottler sessionTurns() {
         return sessionTurns;
+    }
+
+    MessageReader reader() {
+        return reader;
+    }
+
+    ReplyText replyText() {
+        return replyText;
     }
 
     long nextOrderingKey() {

@@ -3,15 +3,19 @@ package io.lockservice.server.http.channel;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
-import io.lockservice.server.http.request.RequestHeaders;
+import io.lockservice.server.http.request.Header;
+import io.lockservice.server.http.request.Headers;
+import io.lockservice.server.http.request.Target;
 import io.lockservice.text.Characters;
-import io.vertx.core.MultiMap;
+import io.netty.buffer.ByteBuf;
 import io.vertx.core.http.HttpMethod;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -31,9 +35,6 @@ final class MessageReader {
     private static final long MAX_ID = (1L << 53) - 1;
     private static final byte[] NO_BYTES = {};
 
-    /** Shared, so it must not be modified. */
-    private static final MultiMap NO_HEADERS = MultiMap.caseInsensitiveMultiMap();
-
     private static final int BYTE_ORDER_MARK = 0xEF;
     private static final JsonFactory FACTORY = JsonFactory.builder()
             // Accept any depth here. The resource refuses a body that is too deep, and the channel stays open.
@@ -42,11 +43,14 @@ final class MessageReader {
                     .build())
             .build();
 
+    /** A copy of the message that is being parsed. */
+    private final byte[] bytes = new byte[ChannelSettings.MAX_MESSAGE_BYTES];
+
     private int seen;
     private long id;
     private @Nullable HttpMethod method;
-    private @Nullable String path;
-    private MultiMap headers = NO_HEADERS;
+    private @Nullable Target target;
+    private Headers headers = new Headers();
     private byte[] body = NO_BYTES;
     private boolean more;
     private long cancel;
@@ -62,9 +66,11 @@ final class MessageReader {
         BASE64("base64", 1 << 5),
         MORE("more", 1 << 6),
         CANCEL("cancel", 1 << 7),
-        CREDIT("credit", 1 << 8);
+        CREDIT("credit", 1 << 8),
+        COMMON("common", 1 << 9);
 
-        private static final Field[] ALL = values();
+        private static final Map<String, Field> BY_LABEL =
+                Arrays.stream(values()).collect(Collectors.toMap(each -> each.label, each -> each));
 
         private final String label;
         private final int bit;
@@ -73,33 +79,28 @@ final class MessageReader {
             this.label = label;
             this.bit = bit;
         }
-
-        static @Nullable Field of(String label) {
-            for (Field each : ALL) {
-                if (each.label.equals(label)) {
-                    return each;
-                }
-            }
-            return null;
-        }
     }
 
-    /** Parses a message. Throws a bad request if it is invalid as a whole. */
-    Message read(byte[] bytes) {
-        checkText(bytes);
+    /**
+     * Parses a message of at most {@link ChannelSettings#MAX_MESSAGE_BYTES}, from the channel with these {@code common} headers. Throws a bad request if it is invalid as a whole.
+     */
+    Message read(ByteBuf text, CommonHeaders common) {
+        int length = text.readableBytes();
+        text.readBytes(bytes, 0, length);
+        checkText(length);
         forget();
-        try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), bytes)) {
+        try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), bytes, 0, length)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 throw refused("a message is one JSON object");
             }
             for (String name = json.nextName(); name != null; name = json.nextName()) {
                 json.nextToken();
-                field(json, name, bytes);
+                field(json, name, common);
             }
             if (json.nextToken() != null) {
                 throw refused("a message is one JSON object with nothing after it");
             }
-            return message();
+            return message(common);
         } catch (JacksonException e) {
             throw refused("the message is not valid JSON; see RFC 8259");
         }
@@ -109,8 +110,8 @@ final class MessageReader {
         seen = 0;
         id = 0;
         method = null;
-        path = null;
-        headers = NO_HEADERS;
+        target = null;
+        headers = new Headers();
         body = NO_BYTES;
         more = false;
         cancel = 0;
@@ -118,7 +119,7 @@ final class MessageReader {
         problem = null;
     }
 
-    private Message message() {
+    private Message message(CommonHeaders common) {
         if (has(Field.CANCEL) || has(Field.CREDIT)) {
             if (seen == Field.CANCEL.bit && cancel > 0 && problem == null) {
                 return new Message.Cancel(cancel);
@@ -138,18 +139,23 @@ final class MessageReader {
         if (more && has(Field.BODY)) {
             wrong("body", "a body that is sent in chunks is sent as base64 in each of them");
         }
-        return new Message.Part(id, method, path, headers, body, more, problem);
+        if (has(Field.COMMON)) {
+            wrong(common.addTo(headers));
+        }
+        return new Message.Part(id, method, target, headers, body, more, problem);
     }
 
     private boolean has(Field field) {
         return (seen & field.bit) != 0;
     }
 
-    private void field(JsonParser json, String name, byte[] bytes) {
-        Field field = Field.of(name);
+    private void field(JsonParser json, String name, CommonHeaders common) {
+        Field field = Field.BY_LABEL.get(name);
         if (field == null) {
             json.skipChildren();
-            wrong(name, "unknown field '" + name + "'; known here: id, method, path, headers, body, base64, more");
+            wrong(
+                    name,
+                    "unknown field '" + name + "'; known here: id, method, path, headers, common, body, base64, more");
             return;
         }
         if (has(field)) {
@@ -166,8 +172,9 @@ final class MessageReader {
             case ID -> id = number(json);
             case METHOD -> method(json);
             case PATH -> path(json);
-            case HEADERS -> headers(json);
-            case BODY -> body = cutOut(json, bytes);
+            case HEADERS -> headers(json, headers);
+            case COMMON -> common(json, common);
+            case BODY -> body = cutOut(json);
             case BASE64 -> base64(json);
             case MORE -> more(json);
             case CANCEL -> cancel = number(json);
@@ -208,35 +215,51 @@ final class MessageReader {
         if (text == null || !text.startsWith("/") || !Characters.areAll(text, '!', '~')) {
             wrong("path", "path is text that begins with /, percent-encoded, such as \"/v1/locks/ls/local/name\"");
         } else {
-            path = text;
+            target = Target.parse(text);
         }
     }
 
-    private void headers(JsonParser json) {
-        if (json.currentToken() != JsonToken.START_OBJECT) {
-            json.skipChildren();
-            wrong("headers", "headers is an object of text by name");
+    private void common(JsonParser json, CommonHeaders common) {
+        if (json.currentToken() == JsonToken.VALUE_TRUE) {
             return;
         }
-        headers = MultiMap.caseInsensitiveMultiMap();
-        for (String name = json.nextName(); name != null; name = json.nextName()) {
-            json.nextToken();
-            String value = text(json);
-            if (value == null || !isHeader(name) || !isHeader(value)) {
-                wrongHeader(name, "header:" + name + " must be text without control characters");
-            } else if (headers.contains(name) && !RequestHeaders.isSameFence(headers, name, value)) {
-                wrongHeader(name, "header " + name + " is given twice; give it once");
-            } else if (name.equalsIgnoreCase("Authorization")) {
-                wrongHeader(
-                        name, "Authorization stands for all requests of a channel: send it when the channel is opened");
-            } else {
-                headers.add(name, value);
-            }
+        Headers given = new Headers();
+        if (headers(json, given)) {
+            wrong(common.remember(given));
+        } else {
+            common.forget();
         }
     }
 
-    private void wrongHeader(String name, String detail) {
-        wrong("header:" + name, detail);
+    /** Reads an object of headers. Returns whether it is valid. */
+    private boolean headers(JsonParser json, Headers into) {
+        if (json.currentToken() != JsonToken.START_OBJECT) {
+            String field = json.currentName();
+            json.skipChildren();
+            wrong(field, field + " is an object of text by name");
+            return false;
+        }
+        boolean isValid = true;
+        for (String name = json.nextName(); name != null; name = json.nextName()) {
+            json.nextToken();
+            String mistake = add(into, name, text(json));
+            if (mistake != null) {
+                wrong("header:" + name, mistake);
+                isValid = false;
+            }
+        }
+        return isValid;
+    }
+
+    /** Adds a header, or returns why it is invalid. */
+    private static @Nullable String add(Headers into, String name, @Nullable String value) {
+        Header header = Header.named(name);
+        if (value == null || !isHeader(value) || (header == null && !isHeader(name))) {
+            return "header:" + name + " must be text without control characters";
+        } else if (header == Header.AUTHORIZATION) {
+            return "Authorization stands for all requests of a channel: send it when the channel is opened";
+        }
+        return header == null || into.add(header, value) ? null : "header " + name + " is given twice; give it once";
     }
 
     private static boolean isHeader(String text) {
@@ -272,7 +295,7 @@ final class MessageReader {
         wrong("base64", "base64 must be text in Base64 (RFC 4648, section 4)");
     }
 
-    private static byte[] cutOut(JsonParser json, byte[] bytes) {
+    private byte[] cutOut(JsonParser json) {
         int start = (int) json.currentTokenLocation().getByteOffset();
         json.skipChildren();
         json.finishToken();
@@ -285,28 +308,33 @@ final class MessageReader {
         }
     }
 
+    private void wrong(@Nullable Problem found) {
+        problem = problem == null ? found : problem;
+    }
+
     /**
      * Checks that the message is UTF-8 without a byte order mark and without zero bytes. Jackson does not check UTF-8
      * completely, and takes such bytes as signs of UTF-16 or UTF-32.
      */
-    private static void checkText(byte[] bytes) {
-        boolean plain = true;
-        for (byte each : bytes) {
-            plain &= each > 0;
+    private void checkText(int length) {
+        // The sign bit is set for a zero byte and for any byte outside ASCII. The compiler vectorizes this loop.
+        int signs = 0;
+        for (int i = 0; i < length; i++) {
+            signs |= bytes[i] - 1;
         }
-        if (plain) {
+        if (signs >= 0) {
             return;
         }
         try {
-            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
+            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, 0, length));
         } catch (CharacterCodingException e) {
             throw refused("the message is not valid UTF-8");
         }
         if (bytes[0] == (byte) BYTE_ORDER_MARK) {
             throw refused("a message begins with its object, without a byte order mark");
         }
-        for (byte each : bytes) {
-            if (each == 0) {
+        for (int i = 0; i < length; i++) {
+            if (bytes[i] == 0) {
                 throw refused("the message is not valid JSON; see RFC 8259");
             }
         }

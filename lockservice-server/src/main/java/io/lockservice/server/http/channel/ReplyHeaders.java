@@ -4,54 +4,85 @@ import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.text.JsonString;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** The headers of a reply on a channel. Not thread-safe. */
 final class ReplyHeaders {
-    /** Each header as a field of a JSON object. */
-    private final List<String> fields = new ArrayList<>(0);
+    /** The names and values of the headers, alternately. */
+    private final List<String> lines = new ArrayList<>(0);
 
-    private @Nullable String stateFields;
-    private @Nullable String cellIdField;
+    private boolean hasState;
+    private long revision;
+    private long epoch;
+    private int replica;
+    private @Nullable String cellId;
+
+    /** The headers that rarely differ from those of the previous reply. */
+    record Source(long epoch, int replica, String cellId) {}
 
     ReplyHeaders add(String name, String value) {
-        fields.add(field(name, value));
+        lines.add(name);
+        lines.add(value);
         return this;
     }
 
     void clear() {
-        fields.clear();
+        lines.clear();
     }
 
     /** See {@link RequestTransport#state}. */
     void state(long revision, long epoch, int replica) {
-        stateFields = "\"" + RequestTransport.REVISION + "\":\"" + revision + "\",\"" + RequestTransport.EPOCH + "\":\""
-                + epoch + "\",\"" + RequestTransport.REPLICA + "\":\"" + replica + "\"";
+        this.hasState = true;
+        this.revision = revision;
+        this.epoch = epoch;
+        this.replica = replica;
     }
 
-    /** An id has no characters that JSON must escape. */
     void cellId(String id) {
-        cellIdField = "\"" + RequestTransport.CELL_ID + "\":\"" + id + "\"";
+        cellId = id;
     }
 
-    /** The headers as a JSON object, with a Content-Type unless {@code type} is null. */
-    String json(@Nullable String type) {
-        StringJoiner object = new StringJoiner(",", "{", "}");
-        fields.forEach(object::add);
-        if (stateFields != null) {
-            object.add(stateFields);
-        }
-        if (cellIdField != null) {
-            object.add(cellIdField);
+    /**
+     * Appends the field {@code headers} of a message, with a leading comma.
+     *
+     * @param type the Content-Type, or null for none
+     * @param common the channel's common headers if the reply may use the field {@code common}, and otherwise null
+     */
+    void appendTo(StringBuilder json, @Nullable String type, @Nullable CommonHeaders common) {
+        json.append(",\"headers\":{");
+        for (int i = 0; i < lines.size(); i += 2) {
+            JsonString.append(name(json, lines.get(i)), lines.get(i + 1));
         }
         if (type != null) {
-            object.add(field("Content-Type", type));
+            JsonString.append(name(json, "Content-Type"), type);
         }
-        return object.toString();
+        if (hasState) {
+            number(json, RequestTransport.REVISION, revision);
+        }
+        if (common != null && hasState && cellId != null) {
+            if (common.isKnown(new Source(epoch, replica, cellId))) {
+                json.append("},\"common\":true");
+                return;
+            }
+            json.append("},\"common\":{");
+        }
+        if (hasState) {
+            number(json, RequestTransport.EPOCH, epoch);
+            number(json, RequestTransport.REPLICA, replica);
+        }
+        if (cellId != null) {
+            JsonString.append(name(json, RequestTransport.CELL_ID), cellId);
+        }
+        json.append('}');
     }
 
-    private static String field(String name, String value) {
-        return JsonString.of(name) + ":" + JsonString.of(value);
+    private static void number(StringBuilder json, String name, long value) {
+        name(json, name).append('"').append(value).append('"');
+    }
+
+    /** The names are constants of the server, and have no characters that JSON must escape. */
+    private static StringBuilder name(StringBuilder json, String name) {
+        boolean isFirst = json.charAt(json.length() - 1) == '{';
+        return json.append(isFirst ? "\"" : ",\"").append(name).append("\":");
     }
 }

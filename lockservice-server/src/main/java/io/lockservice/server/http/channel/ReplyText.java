@@ -8,45 +8,75 @@ import java.util.Base64;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes a reply as one message, or as several if it is too large. */
+/** Writes a reply as one message, or as several if it is too large. Not thread-safe. One writer can serve any number of channels. */
 final class ReplyText {
     /** Bytes of the body in each message of a large reply. In Base64 they leave enough space for the other fields. */
     private static final int PIECE_BYTES = 18_000;
 
-    /** The first piece fits into one packet. So a client on a thin line sees at once that its reply is coming, and asks for no copy. */
+    /** The first piece fits into one packet, so a client on a slow connection sees immediately that its reply is arriving. */
     private static final int FIRST_PIECE_BYTES = 600;
 
-    private ReplyText() {}
+    private static final byte[] END = utf8("}");
+    private static final byte[] END_OF_LAST_PIECE = utf8("\"}");
+    private static final byte[] END_OF_PIECE = utf8("\",\"more\":true}");
 
-    /** Writes a reply. {@code each} gets the messages in order, in UTF-8. */
-    static void write(
-            long id, int status, ReplyHeaders headers, RequestTransport.@Nullable Body body, Consumer<byte[]> each) {
-        String begin = "{\"id\":" + id;
-        String head = begin + ",\"status\":" + status + ",\"headers\":";
+    /** The current message up to its body. */
+    private final StringBuilder head = new StringBuilder();
+
+    /**
+     * Writes a reply.
+     *
+     * @param common see {@link ReplyHeaders#appendTo}
+     * @param each gets the messages in order, in UTF-8
+     */
+    void write(
+            long id,
+            int status,
+            ReplyHeaders headers,
+            @Nullable CommonHeaders common,
+            RequestTransport.@Nullable Body body,
+            Consumer<byte[]> each) {
+        begin(id).append(",\"status\":").append(status);
         if (body == null) {
-            each.accept(utf8(head + headers.json(null) + "}"));
-            return;
+            headers.appendTo(head, null, common);
+            each.accept(utf8(head.append('}').toString()));
+        } else if (isJson(body) && body.bytes().length() <= ChannelSettings.MAX_JSON_BODY_BYTES) {
+            headers.appendTo(head, null, common);
+            head.append(",\"body\":");
+            each.accept(message(body.bytes().getBytes(), END));
+        } else {
+            headers.appendTo(head, body.type(), common);
+            writePieces(id, body.bytes(), each);
         }
-        Buffer bytes = body.bytes();
-        if (body.type().startsWith("application/") && body.type().endsWith("json")) {
-            byte[] before = utf8(head + headers.json(null) + ",\"body\":");
-            if (before.length + bytes.length() < ChannelSettings.MAX_MESSAGE_BYTES) {
-                byte[] message = Arrays.copyOf(before, before.length + bytes.length() + 1);
-                bytes.getBytes(message, before.length);
-                message[message.length - 1] = '}';
-                each.accept(message);
-                return;
-            }
-        }
+    }
+
+    private static boolean isJson(RequestTransport.Body body) {
+        return body.type().startsWith("application/") && body.type().endsWith("json");
+    }
+
+    private void writePieces(long id, Buffer bytes, Consumer<byte[]> each) {
         int from = 0;
         do {
             int to = Math.min(
                     bytes.length(), from == 0 && bytes.length() > PIECE_BYTES ? FIRST_PIECE_BYTES : from + PIECE_BYTES);
-            String before = from == 0 ? head + headers.json(body.type()) : begin;
-            String chunk = Base64.getEncoder().encodeToString(bytes.getBytes(from, to));
-            each.accept(utf8(before + ",\"base64\":\"" + chunk + (to < bytes.length() ? "\",\"more\":true}" : "\"}")));
+            (from == 0 ? head : begin(id)).append(",\"base64\":\"");
+            byte[] piece = Base64.getEncoder().encode(bytes.getBytes(from, to));
+            each.accept(message(piece, to < bytes.length() ? END_OF_PIECE : END_OF_LAST_PIECE));
             from = to;
         } while (from < bytes.length());
+    }
+
+    private StringBuilder begin(long id) {
+        head.setLength(0);
+        return head.append("{\"id\":").append(id);
+    }
+
+    private byte[] message(byte[] body, byte[] end) {
+        byte[] before = utf8(head.toString());
+        byte[] message = Arrays.copyOf(before, before.length + body.length + end.length);
+        System.arraycopy(body, 0, message, before.length, body.length);
+        System.arraycopy(end, 0, message, before.length + body.length, end.length);
+        return message;
     }
 
     private static byte[] utf8(String text) {

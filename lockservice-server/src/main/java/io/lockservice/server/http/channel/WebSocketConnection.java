@@ -67,8 +67,8 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
 
     /** Gets the events of a connection. After {@link WebSocketConnection#close}, only {@link #closed} is called. */
     interface Listener {
-        /** A complete text message. */
-        void message(byte[] text);
+        /** A complete text message. The buffer is valid only during this call. */
+        void message(ByteBuf text);
 
         /** The client sent something that is not a message. */
         void refused(String why);
@@ -160,12 +160,16 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
                     + " bytes; send the body in chunks, with \"more\":true in all but the last");
             return;
         }
+        if (begun.length == 0 && frame.isFinalFragment()) {
+            listener.message(frame.content());
+            return;
+        }
         byte[] whole = new byte[begun.length + bytes];
         System.arraycopy(begun, 0, whole, 0, begun.length);
         frame.content().readBytes(whole, begun.length, bytes);
         begun = frame.isFinalFragment() ? NONE : whole;
         if (frame.isFinalFragment()) {
-            listener.message(whole);
+            listener.message(Unpooled.wrappedBuffer(whole));
         }
     }
 

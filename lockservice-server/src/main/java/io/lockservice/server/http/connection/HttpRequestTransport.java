@@ -7,7 +7,10 @@ import io.lockservice.check.Check;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
 import io.lockservice.server.admission.ReplyQueue;
+import io.lockservice.server.http.request.Header;
+import io.lockservice.server.http.request.Headers;
 import io.lockservice.server.http.request.Numbers;
+import io.lockservice.server.http.request.Target;
 import io.lockservice.server.http.transport.OwnConnection;
 import io.lockservice.server.http.transport.ReplyStream;
 import io.lockservice.server.http.transport.RequestTransport;
@@ -15,7 +18,6 @@ import io.lockservice.server.security.Identity;
 import io.lockservice.server.sockets.ClientSockets;
 import io.lockservice.server.tls.CommonName;
 import io.vertx.core.Future;
-import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.AsyncFile;
@@ -56,6 +58,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
 
     private final HttpServerRequest request;
     private final HttpServerResponse response;
+    private final Headers headers;
     private final BodyReader bodies;
 
     private final Connections connections;
@@ -73,6 +76,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
     public HttpRequestTransport(HttpServerRequest request, Connections connections, BodyReader bodies) {
         this.request = request;
         this.response = request.response();
+        this.headers = Headers.of(request.headers());
         this.connections = connections;
         this.bodies = bodies;
         this.caller = connections.caller(request.connection());
@@ -86,13 +90,13 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
     }
 
     @Override
-    public String target() {
-        return request.uri();
+    public Target target() {
+        return Target.parse(request.uri());
     }
 
     @Override
-    public MultiMap headers() {
-        return request.headers();
+    public Headers headers() {
+        return headers;
     }
 
     @Override
@@ -109,11 +113,8 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
     /** Refuses a request if its end or its host is ambiguous. */
     public void checkHeaders() {
         checkEnd();
-        if (!request.headers().contains(HttpHeaders.HOST) && !request.version().equals(HttpVersion.HTTP_1_0)) {
+        if (headers.single(Header.HOST) == null && !request.version().equals(HttpVersion.HTTP_1_0)) {
             throw new ProblemException(Problem.badField("header:Host", "header Host is missing"));
-        }
-        if (request.headers().getAll(HttpHeaders.HOST).size() > 1) {
-            throw new ProblemException(Problem.badField("header:Host", "header Host is given twice; give it once"));
         }
         if (request.authority() == null && !request.version().equals(HttpVersion.HTTP_1_0)) {
             throw new ProblemException(Problem.badField(

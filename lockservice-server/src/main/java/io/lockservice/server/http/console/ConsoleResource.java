@@ -3,6 +3,7 @@ package io.lockservice.server.http.console;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.request.Header;
 import java.util.Map;
 
 /**
@@ -33,7 +34,7 @@ public final class ConsoleResource {
         exchange.header("Content-Security-Policy", POLICY);
         exchange.header("X-Content-Type-Options", "nosniff");
         exchange.header("Referrer-Policy", "no-referrer");
-        if (file.tag().equals(exchange.header("If-None-Match"))) {
+        if (file.tag().equals(exchange.header(Header.IF_NONE_MATCH))) {
             exchange.sendNothing(304);
         } else {
             exchange.send(200, null, file.type() + "; charset=utf-8", file.content());

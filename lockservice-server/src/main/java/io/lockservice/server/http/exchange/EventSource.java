@@ -12,6 +12,7 @@ import io.lockservice.server.driver.CheckpointProgress;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.json.SentEvent;
+import io.lockservice.server.http.request.Header;
 import io.lockservice.server.http.request.RequestHeaders;
 import io.lockservice.server.http.transport.ReplyStream;
 import io.lockservice.server.http.transport.RequestTransport;
@@ -174,7 +175,7 @@ public final class EventSource {
 
     /** The value of Last-Event-ID, or null if there is none. */
     public @Nullable String lastEventId() {
-        return RequestHeaders.single(transport.headers(), "Last-Event-ID");
+        return transport.headers().single(Header.LAST_EVENT_ID);
     }
 
     /**

@@ -1,11 +1,10 @@
 package io.lockservice.server.http.exchange;
 
-import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.replica.CellId;
 import io.lockservice.server.driver.ReplicaView;
-import io.lockservice.server.http.request.RequestHeaders;
+import io.lockservice.server.http.request.Header;
 import io.lockservice.server.http.transport.RequestTransport;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +40,7 @@ public final class OwnCellId {
 
     /** Throws the refusal of a request that names an id which this replica does not have. */
     public void check(RequestTransport transport) {
-        String named = RequestHeaders.single(transport.headers(), RequestTransport.CELL_ID);
+        String named = transport.headers().single(Header.CELL_ID);
         if (named == null) {
             return;
         }
@@ -50,9 +49,7 @@ public final class OwnCellId {
             return;
         }
         if (!FORM.matcher(named).matches()) {
-            throw new ProblemException(Problem.badField(
-                    "header:" + RequestTransport.CELL_ID,
-                    "the id of a cell has 16 hexadecimal digits; GET /v1/cell shows it"));
+            throw Header.CELL_ID.refusal("the id of a cell has 16 hexadecimal digits; GET /v1/cell shows it");
         }
         if (own == null && !replica.status().ready()) {
             // The call must not wait for a leader, because that may be the leader of another cell.

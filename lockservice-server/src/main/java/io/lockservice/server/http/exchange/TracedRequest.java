@@ -1,9 +1,9 @@
 package io.lockservice.server.http.exchange;
 
 import io.lockservice.api.TraceId;
-import io.vertx.core.MultiMap;
+import io.lockservice.server.http.request.Header;
+import io.lockservice.server.http.request.Headers;
 import io.vertx.core.http.HttpMethod;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -32,12 +32,9 @@ final class TracedRequest {
     }
 
     /** The request that has just arrived, or null if it has no valid {@code traceparent}. */
-    static @Nullable TracedRequest of(HttpMethod method, String path, MultiMap headers, TraceLog log) {
-        if (!headers.contains(TraceId.HEADER)) {
-            return null;
-        }
-        List<String> values = headers.getAll(TraceId.HEADER);
-        TraceId trace = values.size() == 1 ? TraceId.ofTraceparent(values.getFirst()) : null;
+    static @Nullable TracedRequest of(HttpMethod method, String path, Headers headers, TraceLog log) {
+        String parent = headers.get(Header.TRACEPARENT);
+        TraceId trace = parent == null || headers.isRepeated(Header.TRACEPARENT) ? null : TraceId.ofTraceparent(parent);
         if (trace == null) {
             return null;
         }

@@ -1,7 +1,6 @@
 package io.lockservice.server.http.request;
 
 import io.lockservice.api.Condition.Version;
-import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Stat;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ public record EntityTag(boolean weak, @Nullable Version version) {
     }
 
     /** Parses a list of tags. Throws a bad request for {@code header} if it is not valid. */
-    static List<EntityTag> list(String header, String text) {
+    static List<EntityTag> list(Header header, String text) {
         List<EntityTag> tags = new ArrayList<>();
         Matcher next = TAG.matcher(text);
         int position = 0;
@@ -61,8 +60,7 @@ public record EntityTag(boolean weak, @Nullable Version version) {
         return ours.matches() ? new Version(Long.parseLong(ours.group(1)), Long.parseLong(ours.group(2))) : null;
     }
 
-    private static ProblemException bad(String header) {
-        return new ProblemException(Problem.badField(
-                "header:" + header, header + " must be * or a list of entity tags such as \"3.7\", with the quotes"));
+    private static ProblemException bad(Header header) {
+        return header.refusal(header + " must be * or a list of entity tags such as \"3.7\", with the quotes");
     }
 }

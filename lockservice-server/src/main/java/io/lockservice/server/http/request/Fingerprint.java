@@ -11,6 +11,7 @@ public final class Fingerprint {
     private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(Fingerprint::sha256);
 
     private final MessageDigest digest = SHA_256.get();
+    private final ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
 
     public Fingerprint() {
         digest.reset();
@@ -30,9 +31,7 @@ public final class Fingerprint {
 
     /** Adds the length first, so that different lists of parts never give the same bytes. */
     public Fingerprint add(byte[] bytes) {
-        for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
-            digest.update((byte) (bytes.length >>> shift));
-        }
+        digest.update(length.putInt(0, bytes.length).array());
         digest.update(bytes);
         return this;
     }

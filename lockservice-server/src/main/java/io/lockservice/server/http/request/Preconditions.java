@@ -1,10 +1,10 @@
 package io.lockservice.server.http.request;
 
+import static io.lockservice.server.http.request.Header.IF_MATCH;
+import static io.lockservice.server.http.request.Header.IF_NONE_MATCH;
+
 import io.lockservice.api.Condition;
-import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemException;
 import io.lockservice.api.Stat;
-import io.vertx.core.MultiMap;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
  * the cell checks when it applies the write. For a read they are compared with the result.
  */
 public final class Preconditions {
-    private static final String IF_MATCH = "If-Match";
-    private static final String IF_NONE_MATCH = "If-None-Match";
     private static final String ANY = "*";
 
     private final @Nullable String ifMatch;
@@ -26,8 +24,8 @@ public final class Preconditions {
         this.ifNoneMatch = ifNoneMatch;
     }
 
-    public static Preconditions of(MultiMap headers) {
-        return new Preconditions(joined(headers, IF_MATCH), joined(headers, IF_NONE_MATCH));
+    public static Preconditions of(Headers headers) {
+        return new Preconditions(stripped(headers.get(IF_MATCH)), stripped(headers.get(IF_NONE_MATCH)));
     }
 
     /** Returns this object if both headers are valid. Otherwise throws a bad request that names the invalid one. */
@@ -37,7 +35,7 @@ public final class Preconditions {
         return this;
     }
 
-    private static void checkSyntax(String header, @Nullable String value) {
+    private static void checkSyntax(Header header, @Nullable String value) {
         if (value != null && !value.equals(ANY)) {
             EntityTag.list(header, value);
         }
@@ -46,14 +44,14 @@ public final class Preconditions {
     /** The condition for writing a file. */
     public Condition ofWrite() {
         if (ifMatch != null && ifNoneMatch != null) {
-            throw bad(
-                    IF_NONE_MATCH, "If-Match needs an existing node and If-None-Match a missing one; send one of them");
+            throw IF_NONE_MATCH.refusal(
+                    "If-Match needs an existing node and If-None-Match a missing one; send one of them");
         }
         if (ifNoneMatch == null) {
             return ofDelete();
         }
         if (!ifNoneMatch.equals(ANY)) {
-            throw bad(IF_NONE_MATCH, "on a write If-None-Match must be *; to name a version use If-Match");
+            throw IF_NONE_MATCH.refusal("on a write If-None-Match must be *; to name a version use If-Match");
         }
         return new Condition(null, true, false);
     }
@@ -61,7 +59,7 @@ public final class Preconditions {
     /** The condition for deleting a node. */
     public Condition ofDelete() {
         if (ifNoneMatch != null) {
-            throw bad(IF_NONE_MATCH, "a node is deleted with If-Match or without a condition");
+            throw IF_NONE_MATCH.refusal("a node is deleted with If-Match or without a condition");
         }
         if (ifMatch == null) {
             return Condition.NONE;
@@ -81,10 +79,10 @@ public final class Preconditions {
     /** Refuses both headers on a request that would ignore them. */
     public void refuse() {
         if (ifMatch != null) {
-            throw bad(IF_MATCH, "If-Match is for files as they are now, and for the deletion of nodes");
+            throw IF_MATCH.refusal("If-Match is for files as they are now, and for the deletion of nodes");
         }
         if (ifNoneMatch != null) {
-            throw bad(IF_NONE_MATCH, "If-None-Match is for files as they are now");
+            throw IF_NONE_MATCH.refusal("If-None-Match is for files as they are now");
         }
     }
 
@@ -107,14 +105,7 @@ public final class Preconditions {
         return (ifMatch == null ? "" : ifMatch) + '\n' + (ifNoneMatch == null ? "" : ifNoneMatch);
     }
 
-    private static @Nullable String joined(MultiMap headers, String name) {
-        if (!headers.contains(name)) {
-            return null;
-        }
-        return String.join(",", headers.getAll(name)).strip();
-    }
-
-    private static ProblemException bad(String header, String detail) {
-        return new ProblemException(Problem.badField("header:" + header, detail));
+    private static @Nullable String stripped(@Nullable String value) {
+        return value == null ? null : value.strip();
     }
 }

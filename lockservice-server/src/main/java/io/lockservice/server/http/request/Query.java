@@ -5,9 +5,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
 import io.lockservice.replica.Input;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,32 +19,32 @@ public final class Query {
     /** The longest duration in a query: one day, in milliseconds. */
     public static final long MAX_DURATION_MS = 86_400_000;
 
-    private final Map<String, List<String>> left;
+    /** The parameters that no resource has read yet, in the client's order. */
+    private final List<Parameter> left = new ArrayList<>(2);
+
     private final List<String> known = new ArrayList<>(4);
     private boolean stale;
 
-    private Query(Map<String, List<String>> left) {
-        this.left = left;
-    }
+    private record Parameter(String name, String value) {}
+
+    private Query() {}
 
     /**
      * Parses the part after the {@code ?}. Throws a bad request if a parameter is not encoded correctly.
      */
     public static Query parse(@Nullable String raw) {
-        if (raw == null || raw.isEmpty()) {
-            return new Query(Map.of());
-        }
-        Map<String, List<String>> parameters = new LinkedHashMap<>();
-        for (String pair : raw.split("&", -1)) {
-            if (pair.isEmpty()) {
-                continue;
+        Query query = new Query();
+        for (int from = 0; raw != null && from < raw.length(); ) {
+            int next = raw.indexOf('&', from);
+            int to = next < 0 ? raw.length() : next;
+            if (to > from) {
+                int equals = raw.indexOf('=', from, to);
+                String name = decode("query", raw.substring(from, equals < 0 ? to : equals));
+                query.left.add(new Parameter(name, equals < 0 ? "" : decode(name, raw.substring(equals + 1, to))));
             }
-            int equals = pair.indexOf('=');
-            String name = decode("query", equals < 0 ? pair : pair.substring(0, equals));
-            String value = decode(name, equals < 0 ? "" : pair.substring(equals + 1));
-            parameters.computeIfAbsent(name, _ -> new ArrayList<>(1)).add(value);
+            from = to + 1;
         }
-        return new Query(parameters);
+        return query;
     }
 
     /** The parameter as text, or null if it is missing. Throws a bad request if it is repeated. */
@@ -69,8 +67,17 @@ public final class Query {
 
     private List<String> take(String name) {
         known.add(name);
-        List<String> values = left.isEmpty() ? null : left.remove(name);
-        return values == null ? List.of() : values;
+        List<String> values = List.of();
+        for (int i = 0; i < left.size(); i++) {
+            if (left.get(i).name().equals(name)) {
+                values = values.isEmpty() ? new ArrayList<>(1) : values;
+                values.add(left.get(i).value());
+            }
+        }
+        if (!values.isEmpty()) {
+            left.removeIf(each -> each.name().equals(name));
+        }
+        return values;
     }
 
     /** A parameter that is {@code true} or {@code false}. False if it is missing. */
@@ -99,7 +106,9 @@ public final class Query {
     /** The positive whole numbers of a parameter that may be given up to {@code most} times. */
     public List<Long> numbers(String name, int most) {
         List<String> values = take(name);
-        if (values.size() > most) {
+        if (values.isEmpty()) {
+            return List.of();
+        } else if (values.size() > most) {
             throw bad(name, name + " is given more than " + most + " times; send several requests");
         }
         return values.stream()
@@ -163,7 +172,7 @@ public final class Query {
         if (left.isEmpty()) {
             return;
         }
-        String name = left.keySet().iterator().next();
+        String name = left.getFirst().name();
         String allowed = known.isEmpty() ? "this request has none" : "known here: " + String.join(", ", known);
         throw bad(name, "unknown query parameter '" + name + "'; " + allowed);
     }

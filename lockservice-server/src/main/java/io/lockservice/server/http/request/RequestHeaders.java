@@ -6,9 +6,6 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Sequencer;
-import io.lockservice.text.Characters;
-import io.vertx.core.MultiMap;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import java.util.Locale;
 import java.util.Objects;
@@ -33,70 +30,58 @@ public record RequestHeaders(
         @Nullable String forgetKey,
         String reason,
         long timeoutMs) {
-    private static final String SESSION = "Lockservice-Session";
-    private static final String ACTOR = "Lockservice-Actor";
-    private static final String SEQUENCER = "Lockservice-Sequencer";
-    private static final String TIMEOUT = "Lockservice-Timeout-Ms";
-    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
-    private static final String FORGET_KEY = "Lockservice-Forget-Key";
-    private static final String REASON = "Lockservice-Reason";
-    private static final String REPLACE = "Lockservice-Replace";
-    private static final String VIEW = "Lockservice-View";
     private static final int MAX_REASON_CHARS = 256;
     private static final long DEFAULT_TIMEOUT_MS = 5_000;
     private static final long MAX_TIMEOUT_MS = 60_000;
-    private static final int MAX_VISIBLE_CHARS = 64;
 
     /**
      * Reads the headers. Throws a bad request that names the header if one is repeated or invalid, and refuses writes by web
      * pages of other origins.
      */
-    public static RequestHeaders of(HttpMethod method, MultiMap headers, String cell) {
+    public static RequestHeaders of(HttpMethod method, Headers headers, String cell) {
         if (!isRead(method) && !method.equals(HttpMethod.OPTIONS)) {
             checkOrigin(headers);
         }
-        String session = visible(headers, SESSION);
-        String sequencer = single(headers, SEQUENCER);
-        String timeout = single(headers, TIMEOUT);
-        String key = isRead(method) ? null : visible(headers, IDEMPOTENCY_KEY);
+        String session = headers.visible(Header.SESSION);
+        String sequencer = headers.single(Header.SEQUENCER);
+        String timeout = headers.single(Header.TIMEOUT);
+        String key = isRead(method) ? null : headers.visible(Header.IDEMPOTENCY_KEY);
         return new RequestHeaders(
                 session,
-                visible(headers, ACTOR),
-                sequencer == null ? null : sequencer(sequencer, "header:" + SEQUENCER, cell),
+                headers.visible(Header.ACTOR),
+                sequencer == null ? null : sequencer(sequencer, Header.SEQUENCER.field(), cell),
                 key,
                 isRead(method) ? null : forgetKey(headers, key),
                 reason(headers),
-                timeout == null ? DEFAULT_TIMEOUT_MS : Numbers.parse(timeout, "header:" + TIMEOUT, 1, MAX_TIMEOUT_MS));
+                timeout == null
+                        ? DEFAULT_TIMEOUT_MS
+                        : Numbers.parse(timeout, Header.TIMEOUT.field(), 1, MAX_TIMEOUT_MS));
     }
 
-    private static @Nullable String forgetKey(MultiMap headers, @Nullable String ownKey) {
-        String earlier = visible(headers, FORGET_KEY);
+    private static @Nullable String forgetKey(Headers headers, @Nullable String ownKey) {
+        String earlier = headers.visible(Header.FORGET_KEY);
         if (earlier != null && (ownKey == null || ownKey.equals(earlier))) {
-            throw new ProblemException(Problem.badField(
-                    "header:" + FORGET_KEY,
-                    "header " + FORGET_KEY + " names the key of an earlier write; send it with a new "
-                            + IDEMPOTENCY_KEY));
+            throw Header.FORGET_KEY.refusal("header " + Header.FORGET_KEY
+                    + " names the key of an earlier write; send it with a new " + Header.IDEMPOTENCY_KEY);
         }
         return earlier;
     }
 
     /** The view is a header because earlier versions ignore that, while they refuse an unknown parameter. */
-    public static boolean asksForFilesView(MultiMap headers) {
-        String view = single(headers, VIEW);
+    public static boolean asksForFilesView(Headers headers) {
+        String view = headers.single(Header.VIEW);
         if (view != null && !view.equals("files")) {
-            throw new ProblemException(Problem.badField(
-                    "header:" + VIEW, "header " + VIEW + " must be files; leave it out to see all nodes"));
+            throw Header.VIEW.refusal("header " + Header.VIEW + " must be files; leave it out to see all nodes");
         }
         return view != null;
     }
 
     /** Whether a registration may replace the entry of another session. Only a registration in a session can decline that. */
-    public static boolean mayReplace(MultiMap headers) {
-        String replace = Objects.requireNonNullElse(single(headers, REPLACE), "true");
-        if (!replace.equals("true") && !(replace.equals("false") && headers.contains(SESSION))) {
-            throw new ProblemException(Problem.badField(
-                    "header:" + REPLACE,
-                    "header " + REPLACE + " must be true, or false together with the header " + SESSION));
+    public static boolean mayReplace(Headers headers) {
+        String replace = Objects.requireNonNullElse(headers.single(Header.REPLACE), "true");
+        if (!replace.equals("true") && !(replace.equals("false") && headers.get(Header.SESSION) != null)) {
+            throw Header.REPLACE.refusal(
+                    "header " + Header.REPLACE + " must be true, or false together with the header " + Header.SESSION);
         }
         return replace.equals("true");
     }
@@ -109,12 +94,12 @@ public record RequestHeaders(
      * Refuses a request that a web page of another origin sent. Browsers ask before most of them, but send a POST without a
      * Content-Type, or the handshake of a WebSocket, for any page.
      */
-    public static void checkOrigin(MultiMap headers) {
-        String origin = single(headers, "Origin");
+    public static void checkOrigin(Headers headers) {
+        String origin = headers.single(Header.ORIGIN);
         if (origin == null) {
             return;
         }
-        String host = single(headers, "Host");
+        String host = headers.single(Header.HOST);
         if (!origin.equalsIgnoreCase("http://" + host) && !origin.equalsIgnoreCase("https://" + host)) {
             throw new ProblemException(
                     ProblemCode.PERMISSION_DENIED,
@@ -145,9 +130,9 @@ public record RequestHeaders(
      * Refuses a body whose Content-Type is not JSON in UTF-8. HTML forms cannot send that type, so a form on another
      * site cannot change anything. A missing Content-Type is accepted.
      */
-    public static void requireJson(MultiMap headers) {
+    public static void requireJson(Headers headers) {
         refuseEncoded(headers);
-        String type = single(headers, "Content-Type");
+        String type = headers.single(Header.CONTENT_TYPE);
         if (type == null) {
             return;
         }
@@ -166,35 +151,20 @@ public record RequestHeaders(
     }
 
     /** Refuses a compressed or partial body, because it would be stored as sent. */
-    public static void refuseEncoded(MultiMap headers) {
-        String encoding = headers.get(HttpHeaders.CONTENT_ENCODING);
+    public static void refuseEncoded(Headers headers) {
+        String encoding = headers.get(Header.CONTENT_ENCODING);
         if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
             throw new ProblemException(
                     ProblemCode.UNSUPPORTED_MEDIA_TYPE, "send the body as it is, without Content-Encoding");
         }
-        if (headers.contains("Content-Range")) {
-            throw new ProblemException(Problem.badField(
-                    "header:Content-Range", "a part cannot be written: send the whole content, without Content-Range"));
+        if (headers.get(Header.CONTENT_RANGE) != null) {
+            throw Header.CONTENT_RANGE.refusal(
+                    "a part cannot be written: send the whole content, without Content-Range");
         }
     }
 
-    /** A header that may occur once, or null if it is missing. */
-    public static @Nullable String single(MultiMap headers, String name) {
-        String value = headers.get(name);
-        if (value != null && headers.getAll(name).size() > 1 && !isSameFence(headers, name, value)) {
-            throw new ProblemException(
-                    Problem.badField("header:" + name, "header " + name + " is given twice; give it once"));
-        }
-        return value;
-    }
-
-    /** Whether the header is the sequencer, and has no other value than this. Only such a header may be repeated. */
-    public static boolean isSameFence(MultiMap headers, String name, String value) {
-        return name.equalsIgnoreCase(SEQUENCER) && headers.getAll(name).stream().allMatch(value::equals);
-    }
-
-    private static String reason(MultiMap headers) {
-        String sent = single(headers, REASON);
+    private static String reason(Headers headers) {
+        String sent = headers.single(Header.REASON);
         if (sent == null) {
             return "";
         }
@@ -211,20 +181,8 @@ public record RequestHeaders(
     }
 
     private static ProblemException badReason() {
-        return new ProblemException(Problem.badField(
-                "header:" + REASON,
-                "header " + REASON + " has at most " + MAX_REASON_CHARS
-                        + " characters, in percent-encoded UTF-8: write % as %25"));
-    }
-
-    /** A header of 1 to 64 visible ASCII characters, or null if it is missing. */
-    public static @Nullable String visible(MultiMap headers, String name) {
-        String value = single(headers, name);
-        if (value != null && (value.length() > MAX_VISIBLE_CHARS || !Characters.areAll(value, '!', '~'))) {
-            throw new ProblemException(
-                    Problem.badField("header:" + name, "header " + name + " must be 1 to 64 visible ASCII characters"));
-        }
-        return value;
+        return Header.REASON.refusal("header " + Header.REASON + " has at most " + MAX_REASON_CHARS
+                + " characters, in percent-encoded UTF-8: write % as %25");
     }
 
     private static ProblemException notASequencer(String field) {

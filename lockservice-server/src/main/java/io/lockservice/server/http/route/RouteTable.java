@@ -40,8 +40,8 @@ public final class RouteTable {
     }
 
     /** The route for a request. If the table has none, the result is a route that replies with 404 or 405. */
-    public Route find(HttpMethod method, String target) {
-        String path = Target.parse(target).path();
+    public Route find(HttpMethod method, Target target) {
+        String path = target.path();
         for (Endpoint each : endpoints) {
             if (each.matches(path)) {
                 return each.route(method);

@@ -2,6 +2,7 @@ package io.lockservice.server.http.route;
 
 import io.lockservice.check.Check;
 import io.lockservice.server.http.exchange.Route;
+import io.lockservice.server.http.request.Target;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
@@ -59,7 +60,7 @@ public final class WebRouter implements Handler<HttpServerRequest> {
     }
 
     private void unrouted(HttpServerRequest request) {
-        server.accept(request, table.find(request.method(), request.uri()));
+        server.accept(request, table.find(request.method(), Target.parse(request.uri())));
     }
 
     private HttpServerRequest take() {

@@ -5,8 +5,9 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.check.Check;
 import io.lockservice.replica.Input;
 import io.lockservice.server.admission.Caller;
+import io.lockservice.server.http.request.Headers;
+import io.lockservice.server.http.request.Target;
 import io.vertx.core.Context;
-import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -35,10 +36,10 @@ public interface RequestTransport {
     HttpMethod method();
 
     /** The path and the query, exactly as sent. */
-    String target();
+    Target target();
 
     /** The headers of the request. */
-    MultiMap headers();
+    Headers headers();
 
     /** Who makes the request, as far as that is known by now. */
     Caller caller();

@@ -1901,6 +1901,10 @@ paths:
           in: header
           description: 'With `drain`, a replica that shuts down sends `{"drain":true}` and lets the client close the channel.'
           schema: {type: string}
+        - name: Lockservice-Headers
+          in: header
+          description: With `common`, requests and responses can use the field `common` instead of repeating headers.
+          schema: {type: string}
       responses:
         '101':
           description: The channel is open.

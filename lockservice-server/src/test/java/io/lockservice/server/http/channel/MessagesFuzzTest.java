@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.fuzz.Fuzz;
+import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -16,6 +17,7 @@ class MessagesFuzzTest {
     private static final int INPUTS = 10_000;
 
     private final MessageReader reader = new MessageReader();
+    private final CommonHeaders common = new CommonHeaders();
 
     @Test
     void messages() {
@@ -25,12 +27,14 @@ class MessagesFuzzTest {
                         "{\"id\":8,\"method\":\"PUT\",\"path\":\"/v1/files/ls/local/a\",\"base64\":\"aGVsbG8=\",\"more\":true}",
                         "{\"id\":8,\"base64\":\"aGVsbG8=\"}",
                         "{\"id\":9,\"method\":\"POST\",\"path\":\"/v1/txn\",\"body\":[ [1, 2.5e3], null, \"\\u00e9\" ]}",
+                        "{\"id\":10,\"method\":\"GET\",\"path\":\"/v1/cell\",\"common\":{\"Lockservice-Session\":\"s1\"}}",
+                        "{\"id\":11,\"method\":\"GET\",\"path\":\"/v1/cell\",\"headers\":{\"Accept\":\"*/*\"},\"common\":true}",
                         "{\"cancel\":7}",
                         "{\"credit\":65536}")
                 .map(text -> text.getBytes(StandardCharsets.UTF_8))
                 .toList();
         Fuzz.run(INPUTS, examples, ProblemException.class, input -> {
-            if (reader.read(input) instanceof Message.Part part) {
+            if (read(input) instanceof Message.Part part) {
                 if (part.problem() != null) {
                     throw new ProblemException(part.problem());
                 }
@@ -43,13 +47,18 @@ class MessagesFuzzTest {
         });
     }
 
+    private Message read(byte[] message) {
+        // The connection refuses a longer message before it is parsed.
+        int length = Math.min(message.length, ChannelSettings.MAX_MESSAGE_BYTES);
+        return reader.read(Unpooled.wrappedBuffer(message, 0, length), common);
+    }
+
     /** The body of a message with {@code body}. A body is copied as it is, so it must be a value on its own. */
     private byte[] bodyOf(byte[] body) {
         ByteArrayOutputStream message = new ByteArrayOutputStream();
         message.writeBytes("{\"id\":1,\"body\":".getBytes(StandardCharsets.US_ASCII));
         message.writeBytes(body);
         message.write('}');
-        return assertInstanceOf(Message.Part.class, reader.read(message.toByteArray()))
-                .body();
+        return assertInstanceOf(Message.Part.class, read(message.toByteArray())).body();
     }
 }

@@ -51,10 +51,11 @@ class ReplyCostTest {
         headers.state(1L << 40, 2, 3);
 
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        ReplyText text = new ReplyText();
         long before = 0;
         for (int i = 0; i <= TIMES; i++) {
             RequestTransport.Body body = new RequestTransport.Body("application/json", JsonText.object(fields));
-            ReplyText.write(i, 200, headers, body, message -> {});
+            text.write(i, 200, headers, null, body, message -> {});
             // The first reply loads classes.
             before = i == 0 ? threads.getCurrentThreadAllocatedBytes() : before;
         }

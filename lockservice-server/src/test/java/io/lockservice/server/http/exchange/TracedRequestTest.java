@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.lockservice.check.Check;
+import io.lockservice.server.http.request.Headers;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ final class TracedRequestTest {
 
     private TracedRequest request(String path) {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap().add("Traceparent", HEADER);
-        return Check.present(TracedRequest.of(HttpMethod.PUT, path, headers, log), "the header is valid");
+        return Check.present(TracedRequest.of(HttpMethod.PUT, path, Headers.of(headers), log), "the header is valid");
     }
 
     @Test
@@ -91,7 +92,7 @@ final class TracedRequestTest {
     void aHeaderThatIsGivenTwiceIsIgnored() {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap();
         headers.add("traceparent", HEADER).add("traceparent", HEADER);
-        assertNull(TracedRequest.of(HttpMethod.GET, "/v1/cell", headers, log));
-        assertNull(TracedRequest.of(HttpMethod.GET, "/v1/cell", MultiMap.caseInsensitiveMultiMap(), log));
+        assertNull(TracedRequest.of(HttpMethod.GET, "/v1/cell", Headers.of(headers), log));
+        assertNull(TracedRequest.of(HttpMethod.GET, "/v1/cell", new Headers(), log));
     }
 }

@@ -7,6 +7,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.server.driver.CheckpointStorage.Stored;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.request.Header;
 import io.lockservice.server.http.request.Numbers;
 import io.lockservice.server.security.AuditDescription;
 import io.vertx.core.http.HttpMethod;
@@ -27,9 +28,6 @@ public final class CheckpointDownload {
     /** Maximum number of downloads at the same time. More would only slow each other down. */
     private static final int MAX_AT_ONCE = 2;
 
-    /** A header, because replicas of earlier releases ignore it, but refuse an unknown query parameter. */
-    private static final String ENOUGH = "Lockservice-Backup-Revision";
-
     private static final Problem NO_CHECKPOINT = new Problem(
             ProblemCode.OVERLOADED,
             "no checkpoint could be written; the replica's log says why. Ask another one, or try again later");
@@ -45,8 +43,11 @@ public final class CheckpointDownload {
 
     public void download(Exchange exchange) {
         long maxStaleMs = exchange.query().finishWithMaxStaleMs();
-        String named = exchange.header(ENOUGH);
-        long enough = named == null ? Long.MAX_VALUE : Numbers.parse(named, "header:" + ENOUGH, 0, Long.MAX_VALUE);
+        // This is a header because replicas of earlier releases ignore it, but refuse an unknown query parameter.
+        String named = exchange.header(Header.BACKUP_REVISION);
+        long enough = named == null
+                ? Long.MAX_VALUE
+                : Numbers.parse(named, Header.BACKUP_REVISION.field(), 0, Long.MAX_VALUE);
         if (!ReportedBackup.isAskedFor(exchange)) {
             exchange.requireAccept(PlainBackup.TYPE);
         }

@@ -12,6 +12,7 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.LockJson;
 import io.lockservice.server.http.request.Cursor;
+import io.lockservice.server.http.request.Header;
 import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.LeasedWrite;
 import io.lockservice.server.http.resource.RandomIds;
@@ -141,7 +142,7 @@ public final class SessionsResource {
         Runnable page = () -> exchange.read(first, maxStaleMs, Reply.SessionDetail.class, send);
         if (limit > 0 || !after.isEmpty()) {
             page.run();
-        } else if (exchange.header("Lockservice-Timeout-Ms") != null) {
+        } else if (exchange.header(Header.TIMEOUT) != null) {
             // The previous release's lockctl always sends this header, and would take a page for the whole session.
             exchange.read(whole, maxStaleMs, Reply.SessionDetail.class, send);
         } else {

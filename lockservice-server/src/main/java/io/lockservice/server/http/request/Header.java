@@ -1,0 +1,86 @@
+package io.lockservice.server.http.request;
+
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemException;
+import io.lockservice.api.TraceId;
+import io.netty.handler.codec.DefaultHeadersImpl;
+import io.netty.handler.codec.UnsupportedValueConverter;
+import io.netty.util.AsciiString;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The request headers that the API reads. It ignores all others. */
+public enum Header {
+    SESSION("Lockservice-Session"),
+    ACTOR("Lockservice-Actor"),
+    SEQUENCER("Lockservice-Sequencer"),
+    TIMEOUT("Lockservice-Timeout-Ms"),
+    IDEMPOTENCY_KEY("Idempotency-Key"),
+    FORGET_KEY("Lockservice-Forget-Key"),
+    REASON("Lockservice-Reason"),
+    REPLACE("Lockservice-Replace"),
+    VIEW("Lockservice-View"),
+    CELL_ID("Lockservice-Cell-Id"),
+    CLIENT_HOST("Lockservice-Host"),
+    BACKUP_REVISION("Lockservice-Backup-Revision"),
+    CHANNEL_NOTICES("Lockservice-Notices"),
+    CHANNEL_HEADERS("Lockservice-Headers"),
+    ACCEPT("Accept"),
+    AUTHORIZATION("Authorization"),
+    CONNECTION("Connection"),
+    CONTENT_ENCODING("Content-Encoding"),
+    CONTENT_RANGE("Content-Range"),
+    CONTENT_TYPE("Content-Type"),
+    ENVOY_TIMEOUT("X-Envoy-Expected-Rq-Timeout-Ms"),
+    HOST("Host"),
+    IF_MATCH("If-Match"),
+    IF_NONE_MATCH("If-None-Match"),
+    LAST_EVENT_ID("Last-Event-ID"),
+    ORIGIN("Origin"),
+    PREFER("Prefer"),
+    TRACEPARENT(TraceId.HEADER),
+    TRANSFER_ENCODING("Transfer-Encoding"),
+    UPGRADE("Upgrade"),
+    WEBSOCKET_KEY("Sec-WebSocket-Key"),
+    WEBSOCKET_PROTOCOL("Sec-WebSocket-Protocol"),
+    WEBSOCKET_VERSION("Sec-WebSocket-Version");
+
+    /** The headers whose lines form one comma-separated list (RFC 9110, section 5.3). */
+    static final List<Header> LISTS = List.of(ACCEPT, IF_MATCH, IF_NONE_MATCH);
+
+    private static final DefaultHeadersImpl<CharSequence, Header> BY_NAME = new DefaultHeadersImpl<>(
+            AsciiString.CASE_INSENSITIVE_HASHER, UnsupportedValueConverter.instance(), _ -> {});
+
+    static {
+        for (Header each : values()) {
+            BY_NAME.add(each.label, each);
+        }
+    }
+
+    private final String label;
+
+    Header(String label) {
+        this.label = label;
+    }
+
+    /** Returns the header with this case-insensitive name, or null if the API does not read it. */
+    public static @Nullable Header named(String name) {
+        return BY_NAME.get(name);
+    }
+
+    /** Returns the name by which a problem refers to this header. */
+    public String field() {
+        return "header:" + label;
+    }
+
+    /** Returns a bad request that names this header. */
+    public ProblemException refusal(String detail) {
+        return new ProblemException(Problem.badField(field(), detail));
+    }
+
+    /** Returns the name as it is written in a request. */
+    @Override
+    public String toString() {
+        return label;
+    }
+}
