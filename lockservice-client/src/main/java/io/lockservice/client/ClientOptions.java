@@ -48,7 +48,7 @@ public final class ClientOptions {
     private @Nullable String host;
     private String cellId = "";
     private Consumer<String> cellChangeListener = _ -> {};
-    private Supplier<@Nullable String> traceparentSource = () -> null;
+    private @Nullable Supplier<@Nullable String> traceparentSource;
 
     private ClientOptions(List<Address> addresses) {
         if (addresses.isEmpty()) {
@@ -338,6 +338,9 @@ public final class ClientOptions {
     /** Returns a supplier of the calling thread's {@code traceparent} header. It supplies null if there is no header, or an invalid one. */
     Supplier<@Nullable String> traceparent() {
         Supplier<@Nullable String> source = traceparentSource;
+        if (source == null) {
+            return () -> null;
+        }
         return () -> {
             AtomicReference<@Nullable String> suppliedHeader = new AtomicReference<>();
             UserCode.run("the source of the traceparent", () -> suppliedHeader.set(source.get()));

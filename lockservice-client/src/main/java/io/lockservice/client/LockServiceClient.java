@@ -7,7 +7,7 @@ import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.ApiRequest;
 import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.credentials.Renewal;
-import io.lockservice.client.engine.Attempts;
+import io.lockservice.client.engine.CellCall;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.engine.Settings;
 import io.lockservice.client.internal.Closing;
@@ -46,7 +46,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -294,27 +293,14 @@ public final class LockServiceClient implements AutoCloseable {
      * <p>@hidden
      */
     public Pending<Response> begin(ApiRequest operation, @Nullable Consumer<Response> interim) {
-        return begin(operation, interim, _ -> {});
+        CellCall<Response> call = failover.newCall(operation, response -> response);
+        call.onInterim(interim);
+        return start(call);
     }
 
-    private Pending<Response> begin(
-            ApiRequest operation, @Nullable Consumer<Response> interim, Consumer<Attempts> configure) {
-        AtomicReference<@Nullable Attempts> begun = new AtomicReference<>();
-        Future<Response> done = loop.call(() -> {
-            Attempts attempts = failover.startCall(operation, interim);
-            configure.accept(attempts);
-            begun.set(attempts);
-            return attempts.future().map(Failover.Result::response);
-        });
-        return new Pending<>(
-                done,
-                () -> loop.execute(() -> {
-                    // The loop runs its tasks in order, so the task above has already stored the attempts.
-                    Attempts attempts = begun.get();
-                    if (attempts != null) {
-                        attempts.cancel(new CancellationException("the call was cancelled"));
-                    }
-                }));
+    /** Starts a call of this client or of one of its sessions. */
+    <T> Pending<T> start(CellCall<T> call) {
+        return new Pending<>(loop.start(call), call::cancel);
     }
 
     /**
@@ -323,7 +309,7 @@ public final class LockServiceClient implements AutoCloseable {
      * @hidden
      */
     public <T> Pending<T> call(ApiCall<T> call) {
-        return begin(call.operation()).map(call::read);
+        return start(failover.newCall(call.operation(), call.reader()));
     }
 
     /**
@@ -332,8 +318,9 @@ public final class LockServiceClient implements AutoCloseable {
      * @hidden
      */
     public <T> Pending<T> poll(ApiCall<T> call, ApiRequest immediate) {
-        return begin(call.operation(), null, attempts -> attempts.resendAs(immediate, _ -> {}))
-                .map(call::read);
+        CellCall<T> poll = failover.newCall(call.operation(), call.reader());
+        poll.resendAs(immediate, _ -> {});
+        return start(poll);
     }
 
     /** Returns a new, globally unique idempotency key. Use it if you retry a write yourself, so that the cell can detect duplicates. */

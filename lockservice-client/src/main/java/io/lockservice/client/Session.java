@@ -100,7 +100,7 @@ public final class Session {
         this.leaseMs = Objects.requireNonNullElse(opened.leaseMs(), options.leaseMs());
         this.graceMs = options.graceMs();
         this.cacheLimits = options.copies();
-        this.calls = new SessionCalls(client.failover(), id, () -> state() == State.JEOPARDY, this::endIfExpired);
+        this.calls = new SessionCalls(client.failover(), id, new CallOwner());
         this.lease =
                 new Lease(Lease.endNanos(firstSentNanos, leaseMs, driftPercent), loop.sleptNanos(), options.graceMs());
         this.keepAlives = new KeepAlives(client.failover(), id, leaseMs, lease, driftPercent, new KeepAliveHandler());
@@ -229,15 +229,7 @@ public final class Session {
      * @hidden
      */
     public Pending<Response> begin(ApiRequest operation) {
-        SessionCalls.Running call = calls.call(operation);
-        Future<Response> done = loop.call(() -> {
-            if (state() == State.EXPIRED) {
-                // The lease and grace period may have run out before the timer fired. If so, end the session now.
-                checkLease();
-            }
-            return endReason != null ? Future.failedFuture(endReason) : call.start();
-        });
-        return new Pending<>(done, () -> loop.execute(call::cancel));
+        return client.start(calls.newCall(operation, response -> response));
     }
 
     /**
@@ -246,7 +238,7 @@ public final class Session {
      * @hidden
      */
     public <T> Pending<T> call(ApiCall<T> call) {
-        return begin(call.operation()).map(call::read);
+        return client.start(calls.newCall(call.operation(), call.reader()));
     }
 
     /** Returns the limits of this session's cache; null if it has none. */
@@ -416,9 +408,24 @@ public final class Session {
         return "session " + clientName + " (" + state() + ")";
     }
 
-    private void endIfExpired(Throwable failure) {
-        if (failure instanceof SessionExpiredException expired) {
-            end(expired);
+    private final class CallOwner implements SessionCalls.Owner {
+        @Override
+        public @Nullable SessionExpiredException endReason() {
+            if (state() == State.EXPIRED) {
+                // The lease and grace period may have run out before the timer fired. If so, end the session now.
+                checkLease();
+            }
+            return endReason;
+        }
+
+        @Override
+        public boolean isInJeopardy() {
+            return state() == State.JEOPARDY;
+        }
+
+        @Override
+        public void expired(SessionExpiredException reason) {
+            end(reason);
         }
     }
 
@@ -446,7 +453,9 @@ public final class Session {
             if (Finality.of(failure) != Finality.NO_RESPONSE) {
                 client.retries().report(LOG, "session " + clientName + " is not renewed", failure, 1);
             }
-            endIfExpired(failure);
+            if (failure instanceof SessionExpiredException expired) {
+                end(expired);
+            }
             checkLease();
         }
     }

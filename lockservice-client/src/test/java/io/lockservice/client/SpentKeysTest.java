@@ -67,7 +67,7 @@ final class SpentKeysTest {
 
         List<Map<String, String>> sent = fixture.network.calls().stream()
                 .filter(call -> call.path().equals(outside.path()))
-                .map(call -> call.headers())
+                .<Map<String, String>>map(call -> call.headers())
                 .toList();
         assertEquals(sent.get(0).get("Idempotency-Key"), sent.get(1).get("Lockservice-Forget-Key"));
         assertEquals(List.of(), forgotten());

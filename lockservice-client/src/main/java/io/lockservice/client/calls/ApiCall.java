@@ -117,7 +117,7 @@ public record ApiCall<T>(ApiRequest operation, Function<Response, T> reader) {
 
     /** Adds a header, unless {@code value} is empty. */
     ApiCall<T> header(String name, String value) {
-        return value.isEmpty() ? this : with(plain -> plain.header(name, value));
+        return value.isEmpty() ? this : new ApiCall<>(operation.header(name, value), reader);
     }
 
     /** Adds a parameter, unless {@code value} is null, empty or false. */
@@ -129,14 +129,6 @@ public record ApiCall<T>(ApiRequest operation, Function<Response, T> reader) {
     }
 
     ApiCall<T> encodedQuery(String parameter) {
-        return with(plain -> new ApiRequest(
-                plain.method(),
-                Paths.query(plain.path(), parameter),
-                plain.headers(),
-                plain.body(),
-                plain.key(),
-                plain.isWrite(),
-                plain.timing(),
-                plain.isKeyNew()));
+        return new ApiCall<>(operation.parameter(parameter), reader);
     }
 }

@@ -4,14 +4,12 @@ import io.lockservice.UnknownOutcomeException;
 import io.lockservice.client.protocol.Checked;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.time.Loop;
+import io.lockservice.client.transport.Headers;
 import io.lockservice.client.transport.Lane;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * An HTTP request to the cell with its timeouts. The cell executes it at most once, regardless of the number of attempts.
@@ -20,6 +18,7 @@ import java.util.Map;
  * @param path path and query, percent-encoded
  * @param headers in addition to those that the client adds
  * @param body null for none
+ * @param isJson whether the client has encoded the body itself, so that it is certainly one JSON object
  * @param key the {@code Idempotency-Key} of all attempts; null if the client creates one, as it does for writes, or if none is
  *     needed
  * @param isWrite whether the operation is a write, which needs an idempotency key so that a retry does not execute it twice
@@ -29,35 +28,14 @@ import java.util.Map;
 public record ApiRequest(
         HttpMethod method,
         String path,
-        Map<String, String> headers,
+        Headers headers,
         @Nullable Buffer body,
+        boolean isJson,
         @Nullable String key,
         boolean isWrite,
         Timing timing,
         boolean isKeyNew) {
     private static final String FENCE = "Lockservice-Sequencer";
-
-    /** Throws {@link IllegalArgumentException} if the headers have two different sequencers. */
-    public ApiRequest {
-        String fence = null;
-        for (Map.Entry<String, String> each : headers.entrySet()) {
-            if (FENCE.equalsIgnoreCase(each.getKey())) {
-                fence = Checked.onlyFence(fence, each.getValue());
-            }
-        }
-    }
-
-    /** Creates an operation with {@code isKeyNew} set to false: its idempotency key, if it has one, may have been sent before. */
-    public ApiRequest(
-            HttpMethod method,
-            String path,
-            Map<String, String> headers,
-            @Nullable Buffer body,
-            @Nullable String key,
-            boolean isWrite,
-            Timing timing) {
-        this(method, path, headers, body, key, isWrite, timing, false);
-    }
 
     /**
      * The timeouts and retry settings of an operation.
@@ -141,19 +119,27 @@ public record ApiRequest(
 
     /** Returns a copy with a JSON body. */
     public ApiRequest json(JsonObject content) {
-        return header("Content-Type", "application/json").withBody(JsonBody.of(content));
+        Headers typed = headers.with("Content-Type", "application/json");
+        return new ApiRequest(method, path, typed, JsonBody.of(content), true, key, isWrite, timing, isKeyNew);
     }
 
     /** Returns a copy with raw bytes as body, such as a file's content. */
     public ApiRequest withBody(Buffer content) {
-        return new ApiRequest(method, path, headers, content, key, isWrite, timing, isKeyNew);
+        return new ApiRequest(method, path, headers, content, false, key, isWrite, timing, isKeyNew);
     }
 
-    /** Returns a copy with one more header. */
+    /** Returns a copy with one more header. Throws {@link IllegalArgumentException} for a second, different sequencer. */
     public ApiRequest header(String name, String value) {
-        Map<String, String> more = new LinkedHashMap<>(headers);
-        more.put(name, FENCE.equalsIgnoreCase(name) ? Checked.onlyFence(headers.get(name), value) : value);
-        return new ApiRequest(method, path, Collections.unmodifiableMap(more), body, key, isWrite, timing, isKeyNew);
+        if (FENCE.equalsIgnoreCase(name)) {
+            Checked.onlyFence(headers.getIgnoringCase(FENCE), value);
+        }
+        return new ApiRequest(method, path, headers.with(name, value), body, isJson, key, isWrite, timing, isKeyNew);
+    }
+
+    /** Returns a copy with one more query parameter, which has the form {@code x=y} and is percent-encoded. */
+    ApiRequest parameter(String encoded) {
+        return new ApiRequest(
+                method, Paths.query(path, encoded), headers, body, isJson, key, isWrite, timing, isKeyNew);
     }
 
     /**
@@ -176,7 +162,15 @@ public record ApiRequest(
     public ApiRequest settling(UnknownOutcomeException unknown) {
         Problems.SentWrite first = Problems.writeOf(unknown);
         return new ApiRequest(
-                method, path, headers, body, first.key(), isWrite, timing.firstSent(first.firstSentNanos()));
+                method,
+                path,
+                headers,
+                body,
+                isJson,
+                first.key(),
+                isWrite,
+                timing.firstSent(first.firstSentNanos()),
+                false);
     }
 
     /**
@@ -184,7 +178,7 @@ public record ApiRequest(
      * {@link #settling}. If you repeat the write with this method instead, do so within {@link #REPEATABLE} of the first attempt.
      */
     public ApiRequest idempotencyKey(String value) {
-        return new ApiRequest(method, path, headers, body, value, isWrite, timing);
+        return new ApiRequest(method, path, headers, body, isJson, value, isWrite, timing, false);
     }
 
     /**
@@ -196,7 +190,7 @@ public record ApiRequest(
      * response, the cell may no longer recognize the key, and could execute the write a second time.
      */
     public ApiRequest firstWithItsKey() {
-        return new ApiRequest(method, path, headers, body, key, isWrite, timing, true);
+        return new ApiRequest(method, path, headers, body, isJson, key, isWrite, timing, true);
     }
 
     /**
@@ -204,20 +198,24 @@ public record ApiRequest(
      * cell.
      */
     public ApiRequest waiting(long waitMs) {
-        return new ApiRequest(method, path, headers, body, key, isWrite, timing.waiting(waitMs), isKeyNew);
+        return new ApiRequest(method, path, headers, body, isJson, key, isWrite, timing.waiting(waitMs), isKeyNew);
     }
 
     /** Returns a copy with a timeout of {@code ms} milliseconds for all attempts together, instead of the client's default. */
     public ApiRequest withinMs(long ms) {
-        return new ApiRequest(method, path, headers, body, key, isWrite, timing.within(ms), isKeyNew);
+        return new ApiRequest(method, path, headers, body, isJson, key, isWrite, timing.within(ms), isKeyNew);
     }
 
     /** Returns a copy without retries, for callers that need to know every failure. */
     public ApiRequest onlyOnce() {
-        return new ApiRequest(method, path, headers, body, key, isWrite, timing.onlyOnce(), isKeyNew);
+        return new ApiRequest(method, path, headers, body, isJson, key, isWrite, timing.onlyOnce(), isKeyNew);
     }
 
     private static ApiRequest of(HttpMethod method, String path, boolean isWrite) {
-        return new ApiRequest(method, path, Map.of(), null, null, isWrite, Timing.DEFAULT);
+        return of(method, path, isWrite, Timing.DEFAULT);
+    }
+
+    static ApiRequest of(HttpMethod method, String path, boolean isWrite, Timing timing) {
+        return new ApiRequest(method, path, Headers.NONE, null, false, null, isWrite, timing, false);
     }
 }

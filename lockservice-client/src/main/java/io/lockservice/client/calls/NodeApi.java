@@ -87,15 +87,18 @@ public final class NodeApi {
             boolean released) {}
 
     public static ApiCall<Stat> writeFile(String name, byte[] content, boolean parents, boolean ephemeral) {
-        return ApiCall.of(ApiRequest.put(Paths.file(name)).withBody(Buffer.buffer(content)), Stat.class)
-                .query("parents", parents)
-                .query("ephemeral", ephemeral);
+        return ApiCall.of(put(name, Buffer.buffer(content), parents, ephemeral), Stat.class);
     }
 
     /** Writes a file and creates its parent directories. The result is only the new entity tag. */
-    public static ApiCall<String> writeFileForTag(String name, byte[] content, boolean ephemeral) {
-        return new ApiCall<>(writeFile(name, content, true, ephemeral).operation(), NodeApi::writtenTag)
-                .header("Prefer", "return=minimal");
+    public static ApiCall<String> writeFileForTag(String name, Buffer content, boolean ephemeral) {
+        return new ApiCall<>(
+                put(name, content, true, ephemeral).header("Prefer", "return=minimal"), NodeApi::writtenTag);
+    }
+
+    private static ApiRequest put(String name, Buffer content, boolean parents, boolean ephemeral) {
+        String path = Paths.query(Paths.file(name), parents ? "parents=true" : "", ephemeral ? "ephemeral=true" : "");
+        return ApiRequest.put(path).withBody(content);
     }
 
     /** A response over plain HTTP contains the whole stat. */

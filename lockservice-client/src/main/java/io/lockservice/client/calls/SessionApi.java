@@ -121,7 +121,7 @@ public final class SessionApi {
     public static ApiCall<KeptAlive> keepAlive(String id, long ack, ApiRequest.Timing timing) {
         JsonObject body = JsonObject.of("ack", ack);
         return ApiCall.of(
-                new ApiRequest(HttpMethod.POST, Paths.keepAlive(id), Map.of(), null, null, false, timing)
+                ApiRequest.of(HttpMethod.POST, Paths.keepAlive(id), false, timing)
                         .json(timing.waitMs() > 0 ? body.put("waitMs", timing.waitMs()) : body),
                 KeptAlive.class);
     }

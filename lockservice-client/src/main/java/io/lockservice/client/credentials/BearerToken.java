@@ -62,7 +62,9 @@ public final class BearerToken {
 
     /** The header for a new call; null if there is no token. */
     public @Nullable String next() {
-        UserCode.run("the source of the bearer token", () -> last = source.get());
+        if (isRenewable()) {
+            UserCode.run("the source of the bearer token", () -> last = source.get());
+        }
         return last;
     }
 

@@ -40,7 +40,7 @@ final class AddressCheck {
     }
 
     /** Sends the write once the check has passed, or fails the write without sending it. Concurrent writes share one check. */
-    void sendIfOneCell(Attempts write, long deadlineNanos) {
+    void sendIfOneCell(CellCall<?> write, long deadlineNanos) {
         if (hasPassed) {
             write.send();
             return;
@@ -53,26 +53,26 @@ final class AddressCheck {
         // than a timeout.
         Future<Void> ended = isShared ? loop.within(Loop.ceilMs(deadlineNanos - loop.elapsedNanos()), check) : check;
         ended.onComplete(_ -> {
-            if (write.future().isComplete()) {
+            if (write.isDone()) {
                 return;
             }
             if (hasPassed) {
                 write.send();
             } else if (!check.isComplete()) {
-                write.failUnsent(new UnavailableException(
+                write.fail(new UnavailableException(
                         "unreachable", "not executed: the cell did not respond in time. Try again later", null));
             } else if (isShared
                     && check.cause() instanceof UnavailableException
                     && deadlineNanos - loop.elapsedNanos() > 0) {
                 sendIfOneCell(write, deadlineNanos);
             } else {
-                write.failUnsent(check.cause());
+                write.fail(check.cause());
             }
         });
     }
 
     private Future<Void> check(long deadlineNanos) {
-        return failover.start(CellApi.listReplicas("", 0).operation(), deadlineNanos, null)
+        return failover.start(CellApi.listReplicas("", 0).operation(), deadlineNanos)
                 .future()
                 .compose(
                         this::compareWithCell,

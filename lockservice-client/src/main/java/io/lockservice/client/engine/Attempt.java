@@ -33,6 +33,9 @@ final class Attempt {
     /** The attempt timeout, which begins when the response is due. */
     final long timeoutMs;
 
+    /** How long after the sending the response is due. */
+    final long dueAfterMs;
+
     /**
      * The reason why this attempt ended without a final response. It is null while the attempt is open, and after a
      * 401.
@@ -45,16 +48,16 @@ final class Attempt {
     private final Promise<Void> end = Promise.promise();
     private volatile long dueNanos;
 
-    Attempt(Failover failover, ApiRequest operation, Address address) {
+    Attempt(Failover failover, ApiRequest operation, Address address, long sentNanos) {
         this.loop = failover.loop();
         this.operation = operation;
         this.address = address;
-        this.sentNanos = loop.elapsedNanos();
+        this.sentNanos = sentNanos;
         this.timeoutMs = Math.max(1, failover.attemptMs(operation) / (isKeepAlive() ? 2 : 1));
         long bytes = operation.body() == null ? 0 : operation.body().length();
         long bodyMs = Math.min(bytes * 1_000 / BYTES_PER_SECOND, failover.withinMs(operation) / BODY_TIMEOUT_DIVISOR);
-        this.dueNanos = loop.nanoTime()
-                + TimeUnit.MILLISECONDS.toNanos(operation.timing().waitMs() + bodyMs);
+        this.dueAfterMs = operation.timing().waitMs() + bodyMs;
+        this.dueNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(dueAfterMs);
     }
 
     boolean isKeepAlive() {
@@ -98,8 +101,8 @@ final class Attempt {
      * Returns the latency of the response minus the requested wait time. The result is negative if a long poll returned
      * early.
      */
-    long tookMs() {
-        return TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - sentNanos)
+    long tookMs(long nowNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nowNanos - sentNanos)
                 - operation.timing().waitMs();
     }
 

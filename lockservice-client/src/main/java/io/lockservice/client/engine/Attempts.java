@@ -4,7 +4,6 @@ import io.lockservice.CellException;
 import io.lockservice.UnavailableException;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.calls.ApiRequest;
-import io.lockservice.client.calls.Finality;
 import io.lockservice.client.calls.Problems;
 import io.lockservice.client.credentials.TlsFailure;
 import io.lockservice.client.internal.Backoff;
@@ -12,46 +11,28 @@ import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.client.internal.libraries.LibraryException;
 import io.lockservice.client.time.Loop;
 import io.lockservice.client.transport.Address;
-import io.lockservice.client.transport.Call;
-import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.NotSentException;
 import io.lockservice.client.transport.ReplicaLeftException;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Verdict;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the attempts of one operation, all with the same idempotency key. The first final response decides the
- * operation. This class must be used only on the client's event loop.
+ * Decides when and where a {@link CellCall} is sent again, and when it gives up. A call creates this object only after
+ * an attempt was late or has ended without a final response. This class must be used only on the client's event loop.
  *
- * <p>Only a response from the client's own cell is final; see {@link Verdict} and {@link OwnCell}. After any other
- * outcome, the operation is retried at another replica. The retries are immediate until every replica has been tried,
- * and then back off until the deadline. Time during which the machine was suspended counts towards the deadline. A late
- * attempt stays open, and the {@link FailureDetector} decides whether the operation is sent again.
- *
- * <p>A 401 is final only after every replica has been tried, because replicas learn of a new token at different times.
- * A client that renews its token and was accepted before keeps retrying until the deadline, each time with its latest
- * token.
+ * <p>A failed attempt is retried at another replica. The retries are immediate until every replica has been tried, and
+ * then back off until the deadline. A late attempt stays open, and the {@link FailureDetector} decides whether the call
+ * is sent again. {@link AuthenticationRetry} has the rules for the status 401.
  */
 public final class Attempts {
-    /** The code of a call that failed because the client was closed. */
-    public static final String CLIENT_CLOSED = Loop.CLIENT_CLOSED;
-
-    private static final System.Logger LOG = System.getLogger(Attempts.class.getName());
-    private static final int UNAUTHORIZED = 401;
-    private static final long DEADLINE_MARGIN_MS = 20;
+    private static final long DEADLINE_MARGIN_MS = CellCall.DEADLINE_MARGIN_MS;
 
     /**
      * The minimum time for retrying a write that a busy replica has rejected. A shorter attempt would only risk an
@@ -65,50 +46,22 @@ public final class Attempts {
      */
     private static final long UNTRUSTED_MS = 1_000;
 
-    private static final int ACCEPTED = 202;
     private static final int MAX_OPEN_ATTEMPTS = 5;
-    private static final int MAX_DOUBLINGS = 10;
 
-    /** How often an operation that is late or backs off checks whether it may be sent again. */
+    /** How often a call that is late or backs off checks whether it may be sent again. */
     private static final long CHECK_MS = 100;
 
     private final Failover failover;
+    private final CellCall<?> call;
     private final Loop loop;
     private final FailureDetector detector;
-    private final @Nullable String key;
-    private final Map<String, String> headers;
-    private final Promise<Failover.Result> promise = Promise.promise();
-    private final Consumer<Response> interim;
-    private final List<Attempt> open = new ArrayList<>(1);
-    private final Set<Address> triedInRound = new HashSet<>();
+    private final List<Attempt> open;
+    private final Rounds rounds;
+    private final AuthenticationRetry authentication;
     private final Set<Address> untrusted = new HashSet<>();
     private final Backoff pauses;
-
-    /** The ID of the cell to whose revision a long-polling read refers. It is empty for all other operations. */
-    private final String polledCellId;
-
-    private final long startNanos;
-    private final long firstSentNanos;
-    private long deadlineNanos;
-    private ApiRequest operation;
-
-    /**
-     * The request to send if an attempt is late or the client leaves its replica. If it is null, the operation ends
-     * instead.
-     */
-    private @Nullable ApiRequest retryRequest;
-
-    private Consumer<Failover.Result> lateResults = _ -> {};
-    private @Nullable Attempt latest;
-    private int tried;
-    private int rounds;
     private boolean hasMadeLastAttempt;
     private long pauseEndNanos;
-
-    /** Whether an attempt that is no longer open may have been executed. */
-    private boolean mayHaveExecuted;
-
-    private boolean isKeySpent;
 
     /**
      * The error code with which a replica has reported that no leader responded. It is more informative than the
@@ -117,161 +70,69 @@ public final class Attempts {
     private String noResponseCode = "unreachable";
 
     private @Nullable Throwable lastFailure;
-    private Loop.@Nullable Timer timer;
 
     /**
-     * The action that ends the operation unless an open attempt receives a final response. It is null while further
-     * attempts may be sent.
+     * The action that ends the call unless an open attempt receives a final response. It is null while further attempts
+     * may be sent.
      */
     private @Nullable Runnable finalAction;
 
-    /**
-     * The latest 401, or null if a replica has accepted the client since. The first 401 starts
-     * {@link #authenticationRound}.
-     */
-    private @Nullable CellException authenticationFailure;
-
-    private int authenticationRound;
-
-    Attempts(
-            Failover failover,
-            ApiRequest operation,
-            @Nullable String key,
-            Map<String, String> headers,
-            long deadlineNanos,
-            @Nullable Consumer<Response> interim) {
+    /** Takes over a call that has sent at most one attempt. */
+    Attempts(Failover failover, CellCall<?> call) {
         this.failover = failover;
+        this.call = call;
         this.loop = failover.loop();
-        this.interim = interim == null
-                ? _ -> {}
-                : reply -> loop.processResponse(() -> {
-                    if (!promise.future().failed()) {
-                        interim.accept(reply);
-                    }
-                });
         this.detector = failover.detector();
-        this.operation = operation;
-        this.retryRequest = operation.timing().once() ? null : operation;
-        this.key = key;
-        this.headers = headers;
-        this.pauses = failover.pauses(operation);
-        this.polledCellId = operation.timing().lane() == Lane.WAIT && !operation.isWrite() ? failover.cellId() : "";
-        this.startNanos = loop.elapsedNanos();
-        Long earlierNanos = operation.timing().firstSentNanos();
-        this.firstSentNanos = earlierNanos == null ? startNanos : earlierNanos;
-        this.mayHaveExecuted = earlierNanos != null;
-        this.deadlineNanos = deadlineNanos;
-        promise.future().onComplete(result -> {
-            stopTimer();
-            if (interim != null && result.failed()) {
-                List.copyOf(open).forEach(Attempt::abandon);
-            }
-        });
+        this.open = call.open;
+        this.rounds = new Rounds(failover.endpoints());
+        this.authentication = new AuthenticationRetry(failover.retries(), rounds, isRepetition());
+        this.pauses = failover.pauses(call.request);
+        Attempt first = call.latest();
+        if (first != null) {
+            rounds.markTried(first.address);
+            pauseEndNanos = first.sentNanos;
+        }
     }
 
-    /**
-     * Returns the cell's response. The future fails as {@link io.lockservice.client.LockServiceClient#execute}
-     * describes, or with the exception that was passed to {@link #cancel}.
-     */
-    public Future<Failover.Result> future() {
-        return promise.future();
-    }
-
-    /**
-     * Returns the idempotency key if no attempt of this operation can still reach the cell, and null otherwise. The
-     * cell may forget the outcome of such a key.
-     */
     @Nullable
-    String spentKey() {
-        return isKeySpent ? key : null;
+    Throwable lastFailure() {
+        return lastFailure;
     }
 
-    /** Returns the number of attempts after the first. */
-    int retries() {
-        return Math.max(0, tried - 1);
-    }
-
-    /** Returns when the operation started, on the clock {@link Loop#elapsedNanos}. */
-    long startNanos() {
-        return startNanos;
-    }
-
-    /**
-     * Stops retrying and fails the future with {@code why}. If the cell may still execute a write, the cause of
-     * {@code why} is set to an exception that reports the unknown outcome.
-     */
-    public void cancel(RuntimeException why) {
-        if (key != null && isInDoubt()) {
-            why.initCause(Problems.unknownOutcome(
-                    "the call was cancelled before its response. It may have been executed",
-                    key,
-                    firstSentNanos,
-                    lastFailure));
-        }
-        promise.tryFail(why);
-    }
-
-    /** Fails an operation before any attempt has been sent. */
-    void failUnsent(Throwable why) {
-        promise.tryFail(why);
-    }
-
-    /** Fails the operation because the client was closed. */
-    void clientClosed() {
-        authenticationFailure = null;
-        lastFailure = new IllegalStateException("this client was closed");
-        if (tried > 0 && isInDoubt()) {
-            giveUp();
-        } else {
-            // Report a definite failure. Otherwise a caller that retries until the outcome is known would never stop.
-            promise.tryFail(Problems.exception(CLIENT_CLOSED, "not executed: this client was closed"));
-        }
-    }
-
-    /**
-     * Makes all further attempts of a long poll send {@code immediate}. The poll is then resent if it is late or the
-     * client leaves its replica, even if its retries are disabled. {@code lateConsumer} receives the successful
-     * responses that arrive after the operation has ended.
-     */
-    public void resendAs(ApiRequest immediate, Consumer<Failover.Result> lateConsumer) {
-        retryRequest = immediate;
-        lateResults = lateConsumer;
-    }
-
-    /**
-     * Moves this operation to {@code next} if {@code follows} accepts its latest attempt. See {@link Failover#leave}.
-     */
-    void follow(Address next, Predicate<Attempt> follows) {
-        if (finalAction != null || latest == null || !open.contains(latest) || !follows.test(latest)) {
+    /** Moves the call to {@code next}, because the client leaves the replica of its latest attempt. */
+    void follow(Attempt latest, Address next) {
+        if (finalAction != null) {
             return;
         }
+        ApiRequest retryRequest = call.retryRequest();
         if (retryRequest != null) {
             // A long poll restarts its wait, so extend the deadline by the time that it has waited.
-            deadlineNanos += Math.min(
+            long waitedNanos = Math.min(
                     loop.elapsedNanos() - latest.sentNanos,
                     TimeUnit.MILLISECONDS.toNanos(retryRequest.timing().waitMs()));
+            call.setDeadline(call.deadlineNanos() + waitedNanos);
             send(next);
-        } else if (operation.timing().waitMs() > 0) {
+        } else if (latest.isLongPoll()) {
             lastFailure = new ReplicaLeftException(latest.address, next);
             giveUp();
         }
     }
 
-    /** Schedules the next attempt after the required pause, or ends the operation. */
+    /** Schedules the next attempt after the required pause, or ends the call. */
     private void next(Attempt attempt, long atLeastMs) {
-        int beyondFirstRound = tried - failover.endpoints().size() + 1;
+        int beyondFirstRound = call.tried() - failover.endpoints().size() + 1;
         if (beyondFirstRound > 0 && open.isEmpty()) {
             failover.retries().connection().onAllReplicasFailed(lastFailure);
         }
         long pauseMs = beyondFirstRound > 0 ? pauses.cap(failover.outagePauseMs(beyondFirstRound)) : 0;
         pauseMs = Math.max(atLeastMs, failover.cell().pauseMs(pauseMs));
-        if (leftMs() <= DEADLINE_MARGIN_MS || operation.timing().once() || isRejectedByAll()) {
+        if (leftMs() <= DEADLINE_MARGIN_MS || call.currentRequest().timing().once() || authentication.isFinal()) {
             endWith(this::giveUp);
-        } else if (hasUntriedReplica()) {
-            send();
+        } else if (authentication.hasUntriedReplica()) {
+            send(rounds.next());
         } else if (!untrusted.isEmpty() && !failover.endpoints().hasOtherThan(untrusted)) {
             // The client is misconfigured, so further retries would not help.
-            after(UNTRUSTED_MS - TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - startNanos), this::giveUp);
+            after(UNTRUSTED_MS - TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - call.startNanos()), this::giveUp);
         } else if (isConnectTimeout(attempt.failure)) {
             retry(attempt);
         } else {
@@ -280,13 +141,15 @@ public final class Attempts {
     }
 
     /**
-     * Pauses before a retry. If the pause would pass the deadline, the operation makes one last attempt that leaves
+     * Pauses before a retry. If the pause would pass the deadline, the call makes one last attempt that leaves
      * just enough time for the response.
      */
     private void pause(Attempt failed, long pauseMs, boolean wasRejected) {
         long leftMs = leftMs();
         long overloadMs = overloadStepMs(failed);
-        long minMs = (wasRejected || overloadMs > 0) && isWriteWithKey() && !isInDoubt() ? MIN_WRITE_MS : 0;
+        long minMs = (wasRejected || overloadMs > 0) && call.request.isWrite() && call.writeInDoubt() == null
+                ? MIN_WRITE_MS
+                : 0;
         long spareMs = leftMs - Math.max(minMs, Math.min(detector.lateMs(failed), leftMs / 2));
         if (pauseMs <= 0 && overloadMs <= 0) {
             retry(failed);
@@ -334,95 +197,34 @@ public final class Attempts {
         }
     }
 
-    private boolean isRejectedByAll() {
-        return authenticationFailure != null && !hasUntriedReplica() && !waitsForCredentials();
-    }
-
-    /** Returns whether any replica has not been tried since the first 401. */
-    private boolean hasUntriedReplica() {
-        return authenticationFailure != null
-                && rounds == authenticationRound
-                && failover.endpoints().hasOtherThan(triedInRound);
-    }
-
-    /**
-     * Returns whether to keep retrying after a 401 from every replica. This includes a write that is repeated to learn
-     * its outcome, because its caller would otherwise retry without a pause.
-     */
-    private boolean waitsForCredentials() {
-        return failover.retries().connection().expectsToken()
-                || operation.timing().firstSentNanos() != null;
-    }
-
-    /** Sends the next attempt. */
-    void send() {
-        send(nextAddress());
-    }
-
-    /** Returns the address for the next attempt. Each replica is tried once in each round. */
-    private Address nextAddress() {
-        if (!failover.endpoints().hasOtherThan(triedInRound)) {
-            triedInRound.clear();
-            rounds++;
-        }
-        return failover.endpoints().best(triedInRound);
-    }
-
     private void send(Address address) {
-        if (promise.future().isComplete()) {
+        if (call.isDone()) {
             return;
         }
-        long leftMs = leftMs();
-        if (leftMs <= 0 || waitsForFormerCell()) {
+        long nowNanos = loop.elapsedNanos();
+        if (call.isOutOfTime(nowNanos)) {
             timedOut();
             return;
         }
-        if (isRejectedByAll() || (!open.isEmpty() && leftMs <= DEADLINE_MARGIN_MS)) {
+        if (authentication.isFinal() || (!open.isEmpty() && call.leftMs(nowNanos) <= DEADLINE_MARGIN_MS)) {
             endWith(this::timedOut);
             return;
         }
-        operation = tried == 0 || retryRequest == null ? operation : retryRequest;
-        triedInRound.add(address);
-        tried++;
+        rounds.markTried(address);
         if (open.size() == MAX_OPEN_ATTEMPTS) {
             // Keep the oldest attempt, because on a slow link it is the first to receive a response.
             open.remove(1).abandon();
-            mayHaveExecuted = true;
+            call.onInconclusiveAttempt();
         }
-        Attempt attempt = new Attempt(failover, operation, address);
-        open.add(attempt);
-        pauseEndNanos = attempt.sentNanos;
-        latest = attempt;
-        after(detector.lateMs(attempt) - attempt.delayMs(), () -> check(attempt));
-        // Allow more time in each round, because a slow cell may need longer to reach its leader. A keep-alive has no
-        // such limit, because any response renews the lease.
-        long cellMs = attempt.isKeepAlive() ? Long.MAX_VALUE : attempt.timeoutMs << Math.min(MAX_DOUBLINGS, rounds);
-        // The transport times out slightly earlier, because only the transport knows whether the call was sent.
-        long timeoutMs = leftMs() - (leftMs > 10 * DEADLINE_MARGIN_MS ? DEADLINE_MARGIN_MS : 0);
-        Call call = failover.call(
-                address, operation.timing().lane(), operation, headers, timeoutMs, cellMs, attempt.push(interim));
-        failover.transport().send(call).onComplete((response, failure) -> {
-            if (response != null) {
-                loop.processResponse(() -> onResponse(attempt, response));
-            } else if (failure != null) {
-                loop.execute(() -> failed(attempt, failure, 0));
-            }
-        });
+        pauseEndNanos = nowNanos;
+        call.send(address, rounds.number(), nowNanos);
     }
 
     /**
-     * Returns whether this long poll refers to a revision of a cell that has since been recreated. The new cell would
-     * keep the poll waiting in spite of any changes.
-     */
-    private boolean waitsForFormerCell() {
-        return !polledCellId.isEmpty() && !polledCellId.equals(failover.cellId());
-    }
-
-    /**
-     * Checks a late operation. Normally the failure detector decides when to resend it. The operation resends itself
+     * Checks a late call. Normally the failure detector decides when to resend it. The call resends itself
      * only if it is overdue at a replica that responds to other calls.
      */
-    private void check(Attempt attempt) {
+    void check(Attempt attempt) {
         long delayMs = Long.MAX_VALUE;
         long silenceMs = Long.MAX_VALUE;
         for (Attempt each : List.copyOf(open)) {
@@ -433,18 +235,19 @@ public final class Attempts {
             }
         }
         long lateMs = detector.lateMs(attempt);
-        long overdueMs = retryRequest == null ? detector.overdueMs(attempt) : detector.repeatMs(attempt, open.size());
-        // The longer an operation has waited while others were served, the longer the replica must be silent to be
+        long overdueMs =
+                call.retryRequest() == null ? detector.overdueMs(attempt) : detector.repeatMs(attempt, open.size());
+        // The longer a call has waited while others were served, the longer the replica must be silent to be
         // suspected.
         boolean isSilent = delayMs >= lateMs
                 && silenceMs >= Math.max(lateMs, open.getFirst().delayMs() / 2);
-        if (leftMs() <= 0 || (retryRequest == null && delayMs >= overdueMs)) {
+        if (leftMs() <= 0 || (call.retryRequest() == null && delayMs >= overdueMs)) {
             timedOut();
         } else if (delayMs >= overdueMs && silenceMs < delayMs && detector.admitsRepeat(attempt)) {
-            send(nextAddress());
+            send(rounds.next());
         } else {
             after(Math.max(lateMs - delayMs, CHECK_MS), () -> check(attempt));
-            Address probed = isSilent && retryRequest != null
+            Address probed = isSilent && call.retryRequest() != null
                     ? detector.probe(attempt, false, isConnectTimeout(lastFailure))
                     : null;
             if (probed != null) {
@@ -463,7 +266,7 @@ public final class Attempts {
         boolean needsProbe =
                 (hasNoLeader || isConnecting) && !failover.members().contains(failed.address);
         Address probed = needsProbe ? detector.probe(failed, hasNoLeader, isConnecting) : null;
-        send(probed == null ? nextAddress() : probed);
+        send(probed == null ? rounds.next() : probed);
     }
 
     /**
@@ -474,7 +277,8 @@ public final class Attempts {
         return failure instanceof NotSentException && failure.getCause() instanceof TimeoutException;
     }
 
-    private void timedOut() {
+    /** Ends the call because its time is over. */
+    void timedOut() {
         // Keep an earlier failure, because it is more informative than a timeout.
         if (lastFailure == null && !open.isEmpty()) {
             Attempt last = open.getLast();
@@ -485,160 +289,81 @@ public final class Attempts {
         giveUp();
     }
 
-    /** Replaces the operation's only timer. The timer fires no later than the deadline. */
+    /** Replaces the call's only timer. The timer fires no later than the deadline. */
     private void after(long delayMs, Runnable step) {
-        stopTimer();
-        timer = loop.after(Math.max(0, Math.min(delayMs, leftMs())), step);
+        call.setTimer(Math.min(delayMs, leftMs()), step);
     }
 
-    /**
-     * Returns the time until the deadline. A write that may have been executed is not retried once the cell may have
-     * forgotten its key.
-     */
     private long leftMs() {
-        long leftNanos = deadlineNanos - loop.elapsedNanos();
-        return Loop.ceilMs(isInDoubt() ? Math.min(leftNanos, repeatableNanos()) : leftNanos);
+        return call.leftMs(loop.elapsedNanos());
     }
 
-    /** Returns whether this is a write that may have been executed, or may still be executed. */
-    private boolean isInDoubt() {
-        return isWriteWithKey() && (mayHaveExecuted || !open.isEmpty());
+    /** Returns whether the caller is repeating a write to learn its outcome. */
+    private boolean isRepetition() {
+        return call.request.timing().firstSentNanos() != null;
     }
 
-    private long repeatableNanos() {
-        return firstSentNanos + ApiRequest.REPEATABLE.toNanos() - loop.elapsedNanos();
+    /** Records that an attempt has received a final response, so the replica has accepted the client's credentials. */
+    void onAccepted() {
+        authentication.reset();
     }
 
-    private boolean isWriteWithKey() {
-        return operation.isWrite() && key != null;
-    }
-
-    /** Handles the response to an attempt. A final response to any attempt decides the operation. */
-    private void onResponse(Attempt attempt, Response response) {
-        Address address = attempt.address;
-        Verdict verdict = response.verdict(operation.path());
-        if (verdict == Verdict.NOT_THE_CELL) {
-            // The response comes from something other than a replica, such as a proxy. Its Retry-After header applies
-            // only after every replica has been tried.
-            boolean isLast = tried >= failover.endpoints().size();
-            failed(attempt, Verdict.notTheCell(address, response), isLast ? retryAfterMs(response) : 0);
-            return;
+    /** Handles a response from a cell other than the client's own. */
+    void onOtherCell(Attempt attempt, Response response, CellException failure) {
+        if (!response.rejectsCellId()) {
+            // The other cell has executed the attempt if it was sent before the client knew the ID of its cell.
+            call.onInconclusiveAttempt();
         }
-        boolean isRelevant = open.remove(attempt) && !promise.future().isComplete();
-        CellException otherCell = failover.cell().checkResponse(address, response);
-        if (otherCell != null) {
-            if (isRelevant) {
-                // The other cell has executed the attempt if it was sent before the client knew the ID of its cell.
-                mayHaveExecuted |= !response.rejectsCellId();
-                lastFailure = attempt.failure = otherCell;
-                retryAfter(attempt, 0);
-            }
-            return;
-        }
-        boolean isUnauthorized = response.status() == UNAUTHORIZED;
-        if (!isUnauthorized && (verdict == Verdict.DONE || verdict == Verdict.REJECTED)) {
-            failover.retries().connection().onResponse(attempt.tookMs());
-            // If this response makes the client leave a replica, this operation must not be resent.
-            latest = attempt;
-            failover.onServed(attempt, response);
-            failover.recordEpoch(response);
-            onFinalResponse(attempt, response, verdict);
-            if (promise.future().isComplete()) {
-                // Cancel earlier attempts at a replica that hangs, because they would use up the connections to the
-                // proxy.
-                open.stream().filter(detector::isOvertakenAtProxy).toList().forEach(Attempt::abandon);
-            }
-            return;
-        }
-        failover.recordEpoch(response);
-        if (isRelevant && isUnauthorized) {
-            // The credentials became invalid while the write waited at the replica.
-            mayHaveExecuted |= response.header("Lockservice-Outcome") != null;
-            onAuthenticationFailed(attempt, Problems.of(response));
-        } else if (isRelevant) {
-            if (finalAction != null && isRejectedByAll()) {
-                // The last replica has accepted the client after all, so the operation continues.
-                finalAction = null;
-                latest = attempt;
-            }
-            authenticationFailure = null;
-            mayHaveExecuted |= verdict != Verdict.BUSY;
-            lastFailure = attempt.failure = Problems.of(response);
-            if (lastFailure instanceof CellException known
-                    && ProblemCode.ofLabel(known.reason())
-                            .filter(ProblemCode::isUnanswered)
-                            .isPresent()) {
-                noResponseCode = known.reason();
-            }
-            boolean isBusy = verdict == Verdict.BUSY && !hasOthersToAsk(response);
-            if (!attempt.isKeepAlive() && (isBusy || attempt.hasFailedWith(ProblemCode.TIMED_OUT))) {
-                pauseEndNanos = loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(failover.overloadPauseMs());
-            }
-            retryAfter(attempt, isBusy ? retryAfterMs(response) : 0);
-        }
-    }
-
-    private void onFinalResponse(Attempt attempt, Response response, Verdict verdict) {
-        Failover.Result result = new Failover.Result(response, startNanos, attempt.sentNanos, attempt.address);
-        authenticationFailure = null;
-        if (promise.future().isComplete()) {
-            if (verdict == Verdict.DONE) {
-                lateResults.accept(result);
-            }
-        } else if (verdict == Verdict.DONE) {
-            // A wait for a lock continues with the same key.
-            isKeySpent = isOnlyAttempt(response) && response.status() != ACCEPTED;
-            promise.complete(result);
-        } else {
-            onRejected(response, true);
-        }
-    }
-
-    private void onAuthenticationFailed(Attempt attempt, CellException rejection) {
-        if (authenticationFailure == null) {
-            authenticationRound = rounds;
-            triedInRound.clear();
-            open.forEach(each -> triedInRound.add(each.address));
-        }
-        authenticationFailure = rejection;
-        triedInRound.add(attempt.address);
-        failover.retries().connection().onAuthenticationFailed(rejection);
-        if (failover.retries().connection().wasAccepted()) {
-            failover.retries().report(LOG, attempt.address + " no longer accepts this client", rejection, 1);
-        }
+        lastFailure = attempt.failure = failure;
         retryAfter(attempt, 0);
     }
 
-    /**
-     * Handles a rejection. It says nothing about other attempts if it was made before the write reached the log, or so
-     * late that the cell may have forgotten the key.
-     *
-     * @param mayWait whether to wait for the open attempts if they leave the outcome in doubt
-     */
-    private void onRejected(Response response, boolean mayWait) {
-        boolean isInDoubt = isInDoubt();
-        CellException rejection = isInDoubt ? Problems.afterUnknownAttempt(response) : Problems.of(response);
-        boolean isBeforeLog = Finality.of(rejection).isBeforeLog();
-        isKeySpent = isOnlyAttempt(response) && !isBeforeLog;
+    /** Handles a response with the status 401. */
+    void onUnauthorized(Attempt attempt, Response response) {
+        if (response.header("Lockservice-Outcome") != null) {
+            // The credentials became invalid while the write waited at the replica.
+            call.onInconclusiveAttempt();
+        }
+        authentication.onRejected(attempt, Problems.of(response), open);
+        retryAfter(attempt, 0);
+    }
+
+    /** Handles the response of a replica that is busy, or that does not know the outcome. */
+    void onPostponed(Attempt attempt, Response response, Verdict verdict) {
+        if (finalAction != null && authentication.isFinal()) {
+            // The last replica has accepted the client after all, so the call continues.
+            finalAction = null;
+            call.setLatest(attempt);
+        }
+        authentication.reset();
+        if (verdict != Verdict.BUSY) {
+            call.onInconclusiveAttempt();
+        }
+        CellException problem = Problems.of(response);
+        lastFailure = attempt.failure = problem;
+        if (ProblemCode.ofLabel(problem.reason())
+                .filter(ProblemCode::isUnanswered)
+                .isPresent()) {
+            noResponseCode = problem.reason();
+        }
+        boolean isBusy = verdict == Verdict.BUSY && !hasOthersToAsk(response);
+        if (!attempt.isKeepAlive() && (isBusy || attempt.hasFailedWith(ProblemCode.TIMED_OUT))) {
+            pauseEndNanos = loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(failover.overloadPauseMs());
+        }
+        retryAfter(attempt, isBusy ? retryAfterMs(response) : 0);
+    }
+
+    /** Handles a rejection that leaves the outcome of an earlier attempt unknown. See {@link CellCall#onRejected}. */
+    void onInconclusiveRejection(Response response, CellException rejection, boolean mayWait) {
         lastFailure = rejection;
-        if (!isInDoubt || (!isBeforeLog && repeatableNanos() > 0)) {
-            promise.tryFail(rejection);
-        } else if (operation.timing().firstSentNanos() != null) {
-            // The caller is repeating a write to learn its outcome. After a failure, it would retry without a pause.
-            next(Objects.requireNonNull(latest), retryAfterMs(response));
+        if (isRepetition()) {
+            // After a failure, the caller would retry without a pause.
+            next(Objects.requireNonNull(call.latest()), retryAfterMs(response));
         } else if (mayWait) {
-            endWith(() -> onRejected(response, false));
+            endWith(() -> call.onRejected(response, false));
         } else {
             giveUp();
         }
-    }
-
-    /**
-     * Returns whether no copy of the request can still be in flight. A proxy may repeat an HTTP request at another
-     * replica while the original is still waiting, but it cannot repeat a request on a channel.
-     */
-    private boolean isOnlyAttempt(Response response) {
-        return tried == 1 && response.isWhole() && (operation.key() == null || operation.isKeyNew());
     }
 
     /**
@@ -647,19 +372,19 @@ public final class Attempts {
      */
     private boolean hasOthersToAsk(Response response) {
         return "close".equalsIgnoreCase(response.header("Connection"))
-                && tried < failover.endpoints().size();
+                && call.tried() < failover.endpoints().size();
     }
 
-    private static long retryAfterMs(Response response) {
+    static long retryAfterMs(Response response) {
         return TimeUnit.SECONDS.toMillis(Math.max(0, response.number("Retry-After", 0)));
     }
 
-    private void failed(Attempt attempt, Throwable failure, long atLeastMs) {
-        if (!open.remove(attempt) || promise.future().isComplete()) {
-            return;
-        }
+    /** Handles an attempt that has received no response from a replica. The retry pauses for {@code atLeastMs}. */
+    void onFailure(Attempt attempt, Throwable failure, long atLeastMs) {
         attempt.failure = failure;
-        mayHaveExecuted |= !(failure instanceof NotSentException);
+        if (!(failure instanceof NotSentException)) {
+            call.onInconclusiveAttempt();
+        }
         LibraryException incompatible = Libraries.explanationOf(failure);
         if (incompatible != null) {
             // The client's libraries are incompatible, so trying another replica would not help.
@@ -686,38 +411,33 @@ public final class Attempts {
         }
         if (finalAction != null) {
             endWith(finalAction);
-        } else if (attempt.equals(latest)) {
+        } else if (attempt.equals(call.latest())) {
             next(attempt, atLeastMs);
         }
     }
 
-    private void giveUp() {
-        if (authenticationFailure != null) {
-            lastFailure = authenticationFailure;
-        }
-        String tries = " after " + tried + (tried == 1 ? " attempt" : " attempts") + "; the last: "
-                + (lastFailure == null ? "none" : lastFailure.getMessage());
-        if (key != null && isInDoubt()) {
-            boolean isKept = repeatableNanos() > 0;
-            promise.tryFail(Problems.unknownOutcome(
-                    "no answer" + tries + ". It may have been executed: "
-                            + (isKept
-                                    ? "repeat it soon with the same key to find out"
-                                    : "read the current state, because the cell may no longer remember the outcome"),
-                    key,
-                    firstSentNanos,
-                    lastFailure));
-        } else if (authenticationFailure != null) {
-            promise.tryFail(authenticationFailure);
-        } else {
-            String code = lastFailure instanceof CellException rejection ? rejection.reason() : noResponseCode;
-            promise.tryFail(new UnavailableException(code, "not executed" + tries + ". Try again later", lastFailure));
-        }
+    /** Ends the call, and reports {@code failure} as its last one. */
+    void giveUpAfter(Throwable failure) {
+        authentication.reset();
+        lastFailure = failure;
+        giveUp();
     }
 
-    private void stopTimer() {
-        if (timer != null) {
-            timer.cancel();
+    private void giveUp() {
+        CellException unauthorized = authentication.rejection();
+        if (unauthorized != null) {
+            lastFailure = unauthorized;
+        }
+        String tries = " after " + call.tried() + (call.tried() == 1 ? " attempt" : " attempts") + "; the last: "
+                + (lastFailure == null ? "none" : lastFailure.getMessage());
+        WriteOutcome inDoubt = call.writeInDoubt();
+        if (inDoubt != null) {
+            call.fail(inDoubt.unanswered(tries, lastFailure, loop.elapsedNanos()));
+        } else if (unauthorized != null) {
+            call.fail(unauthorized);
+        } else {
+            String code = lastFailure instanceof CellException rejection ? rejection.reason() : noResponseCode;
+            call.fail(new UnavailableException(code, "not executed" + tries + ". Try again later", lastFailure));
         }
     }
 }

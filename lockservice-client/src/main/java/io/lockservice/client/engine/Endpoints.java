@@ -41,6 +41,11 @@ final class Endpoints {
         return current;
     }
 
+    /** Returns the address to try first. */
+    Address best() {
+        return failing.containsKey(current) ? best(Set.of()) : current;
+    }
+
     /** Returns the address to try next. It returns one of {@code excluded} only if all addresses are excluded. */
     Address best(Set<Address> excluded) {
         List<Address> rotated = new ArrayList<>(addresses);

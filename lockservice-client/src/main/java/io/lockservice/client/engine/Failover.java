@@ -3,7 +3,6 @@ package io.lockservice.client.engine;
 import io.lockservice.CellException;
 import io.lockservice.UnavailableException;
 import io.lockservice.UnknownOutcomeException;
-import io.lockservice.api.TraceId;
 import io.lockservice.client.calls.ApiRequest;
 import io.lockservice.client.calls.Problems;
 import io.lockservice.client.internal.Backoff;
@@ -13,6 +12,7 @@ import io.lockservice.client.observe.Observers;
 import io.lockservice.client.time.Loop;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
+import io.lockservice.client.transport.Headers;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.ReplicaLeftException;
@@ -20,16 +20,14 @@ import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Transport;
 import io.lockservice.client.transport.Verdict;
 import io.vertx.core.Future;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +57,7 @@ public final class Failover {
     private final FailureDetector detector;
     private final SpentKeys spentKeys = new SpentKeys();
     private final AtomicLong keys = new AtomicLong();
-    private final Set<Attempts> open = new LinkedHashSet<>();
+    private final Set<CellCall<?>> open = new LinkedHashSet<>();
     private int waits;
 
     /**
@@ -125,49 +123,56 @@ public final class Failover {
      */
     public record Result(Response response, long firstSentNanos, long sentNanos, Address address) {}
 
-    /** Starts an operation, whose deadline counts from now. */
-    public Attempts start(ApiRequest operation) {
-        return start(operation, null);
-    }
-
-    /** Starts an operation, and passes the interim responses of all its attempts to {@code interim}. */
-    public Attempts start(ApiRequest operation, @Nullable Consumer<Response> interim) {
-        return start(operation, loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(withinMs(operation)), interim);
-    }
-
     /**
-     * Starts a call of the application. If the call belongs to no session, a later call tells the cell to forget its
-     * outcome.
+     * Creates a call outside sessions for {@link Loop#start}. A later call tells the cell to forget its outcome. Any
+     * thread may call this method.
      */
-    public Attempts startCall(ApiRequest operation, @Nullable Consumer<Response> interim) {
-        return operation.headers().containsKey(SessionCalls.HEADER)
-                ? start(operation, interim)
-                : spentKeys.start(operation, sent -> start(sent, interim));
+    public <T> CellCall<T> newCall(ApiRequest request, Function<Response, T> reader) {
+        return new CellCall<>(this, null, request, result -> reader.apply(result.response()));
     }
 
-    /** Starts an operation that may already have waited, with a deadline on the clock {@link Loop#elapsedNanos}. */
-    Attempts start(ApiRequest operation, long deadlineNanos, @Nullable Consumer<Response> interim) {
-        String key = operation.key() == null && operation.isWrite() ? nextKey() : operation.key();
-        Attempts attempts = new Attempts(this, operation, key, headers(traced(operation), key), deadlineNanos, interim);
-        int waiting = operation.timing().lane() == Lane.WAIT ? 1 : 0;
-        waits += waiting;
-        attempts.future().onComplete((result, failure) -> {
-            waits -= waiting;
-            open.remove(attempts);
-            observe(operation, attempts, result, failure);
-        });
+    /** Starts a call that the client makes for itself, such as a keep-alive. Its deadline counts from now. */
+    public CellCall<Result> start(ApiRequest request) {
+        return start(request, deadlineFromNow(request));
+    }
+
+    /** Does the same as {@link #start(ApiRequest)}, with a deadline on the clock {@link Loop#elapsedNanos}. */
+    CellCall<Result> start(ApiRequest request, long deadlineNanos) {
+        CellCall<Result> call = new CellCall<>(this, null, request, result -> result);
+        call.setDeadline(deadlineNanos);
+        call.addTrace();
+        call.start(null, null);
+        return call;
+    }
+
+    long deadlineFromNow(ApiRequest request) {
+        return loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(withinMs(request));
+    }
+
+    /** Tracks a call that is ready to be sent, and lets it send its first attempt. */
+    void started(CellCall<?> call) {
+        open.add(call);
+        waits += call.request.timing().lane() == Lane.WAIT ? 1 : 0;
         if (closed) {
-            attempts.clientClosed();
+            call.clientClosed();
+            return;
+        }
+        members.begin();
+        if (call.request.isWrite()) {
+            addressCheck.sendIfOneCell(call, call.deadlineNanos());
         } else {
-            open.add(attempts);
-            members.begin();
-            if (operation.isWrite()) {
-                addressCheck.sendIfOneCell(attempts, deadlineNanos);
-            } else {
-                attempts.send();
+            call.send();
+        }
+    }
+
+    /** Records that a call has ended. It has not started if it has only waited for its session. */
+    void ended(CellCall<?> call, @Nullable Result result, @Nullable Throwable failure) {
+        if (open.remove(call)) {
+            waits -= call.request.timing().lane() == Lane.WAIT ? 1 : 0;
+            if (!observers.isEmpty()) {
+                observe(call, result, failure);
             }
         }
-        return attempts;
     }
 
     /** Returns the IDs of the data of the cell's current and former members. Any thread may call this method. */
@@ -185,32 +190,24 @@ public final class Failover {
         return waits;
     }
 
-    /** Adds the trace ID of the application's current call to the operation, unless the operation already has one. */
-    ApiRequest traced(ApiRequest operation) {
-        String trace = loop.traceparent();
-        return trace == null || operation.headers().containsKey(TraceId.HEADER)
-                ? operation
-                : operation.header(TraceId.HEADER, trace);
-    }
-
     /** Fails all operations in progress. Every later operation fails immediately. */
     public void close() {
         closed = true;
         members.close();
-        List.copyOf(open).forEach(Attempts::clientClosed);
+        List.copyOf(open).forEach(CellCall::clientClosed);
     }
 
-    private void observe(
-            ApiRequest operation, Attempts attempts, @Nullable Result result, @Nullable Throwable failure) {
+    private void observe(CellCall<?> call, @Nullable Result result, @Nullable Throwable failure) {
+        ApiRequest operation = call.request;
         ClientObserver.Outcome outcome = outcome(failure);
         long nowNanos = loop.elapsedNanos();
         if (operation.timing().lane() == Lane.KEEP_ALIVE) {
-            long fromNanos = result == null ? attempts.startNanos() : result.sentNanos();
+            long fromNanos = result == null ? call.startNanos() : result.sentNanos();
             observers.tell(observer -> observer.keepAlive(outcome, nowNanos - fromNanos));
         } else {
-            long nanos = nowNanos - attempts.startNanos();
+            long nanos = nowNanos - call.startNanos();
             observers.tell(observer -> observer.operation(
-                    operation.method().name(), operation.path(), outcome, attempts.retries(), nanos));
+                    operation.method().name(), operation.path(), outcome, Math.max(0, call.tried() - 1), nanos));
         }
     }
 
@@ -222,8 +219,7 @@ public final class Failover {
                 failure.getCause() instanceof ReplicaLeftException
                         ? ClientObserver.Outcome.CANCELLED
                         : ClientObserver.Outcome.NOT_DONE;
-            case CellException _
-            when !Problems.isCode(failure, Attempts.CLIENT_CLOSED) -> ClientObserver.Outcome.REFUSED;
+            case CellException _ when !Problems.isCode(failure, Loop.CLIENT_CLOSED) -> ClientObserver.Outcome.REFUSED;
             default -> ClientObserver.Outcome.CANCELLED;
         };
     }
@@ -282,23 +278,32 @@ public final class Failover {
             Address address,
             Lane lane,
             ApiRequest operation,
-            Map<String, String> headers,
+            Headers headers,
             long timeoutMs,
             long cellMs,
             @Nullable Push push) {
-        Map<String, String> sent = new LinkedHashMap<>(headers);
+        Headers sent = headers;
         String authorization = settings.isTrusted(address) ? settings.token().next() : null;
         if (authorization != null) {
-            sent.put("Authorization", authorization);
+            sent = sent.with("Authorization", authorization);
         }
         String cellId = cell.id();
-        if (!cellId.isEmpty()) {
-            sent.putIfAbsent(Call.CELL_ID, cellId);
+        if (!cellId.isEmpty() && !sent.containsKey(Call.CELL_ID)) {
+            sent = sent.with(Call.CELL_ID, cellId);
         }
         // A replica without a leader must report that before the client retries, and before the attempt times out.
         long serverMs = Math.min(timeoutMs, cellMs) * 3 / 4;
-        sent.put("Lockservice-Timeout-Ms", Long.toString(Math.clamp(serverMs, 1, MAX_SERVER_WAIT_MS)));
-        return new Call(address, lane, operation.method(), operation.path(), sent, operation.body(), timeoutMs, push);
+        sent = sent.with("Lockservice-Timeout-Ms", Long.toString(Math.clamp(serverMs, 1, MAX_SERVER_WAIT_MS)));
+        return new Call(
+                address,
+                lane,
+                operation.method(),
+                operation.path(),
+                sent,
+                operation.body(),
+                operation.isJson(),
+                timeoutMs,
+                push);
     }
 
     /** Records that an attempt at this address has failed or is overdue. */
@@ -310,12 +315,15 @@ public final class Failover {
 
     /** Records that an attempt has received a final response. */
     void onServed(Attempt attempt, Response response) {
+        long nowNanos = loop.elapsedNanos();
+        retries.connection().onResponse(attempt.tookMs(nowNanos));
         if (!attempt.isKeepAlive()) {
-            servedNanos = loop.elapsedNanos();
+            servedNanos = nowNanos;
             rejections = 0;
         }
         outagePauses = 0;
-        detector.responded(attempt, response.isWhole());
+        detector.responded(attempt, response.isWhole(), nowNanos);
+        recordEpoch(response);
     }
 
     boolean hasServedSince(long nanos) {
@@ -409,11 +417,7 @@ public final class Failover {
         return endpoints;
     }
 
-    private Map<String, String> headers(ApiRequest operation, @Nullable String key) {
-        Map<String, String> headers = new LinkedHashMap<>(operation.headers());
-        if (key != null) {
-            headers.put("Idempotency-Key", key);
-        }
-        return headers;
+    SpentKeys spentKeys() {
+        return spentKeys;
     }
 }

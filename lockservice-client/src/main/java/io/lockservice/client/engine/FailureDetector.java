@@ -212,7 +212,7 @@ final class FailureDetector {
      * Records that an attempt has received a final response. A stale read does not show that its replica still reaches
      * a leader.
      */
-    void responded(Attempt attempt, boolean byChannel) {
+    void responded(Attempt attempt, boolean byChannel, long nowNanos) {
         if (byChannel) {
             withoutChannel.remove(attempt.address);
         } else {
@@ -221,29 +221,36 @@ final class FailureDetector {
         if (attempt.isWrite() && (servedWriteNanos == null || attempt.sentNanos - servedWriteNanos > 0)) {
             servedWriteNanos = attempt.sentNanos;
         }
-        long tookMs = attempt.tookMs();
+        long tookMs = attempt.tookMs(nowNanos);
         // The estimate falls slowly, so that a few fast responses do not make the next normal response count as late.
         roundTripMs = tookMs < 0 ? roundTripMs : Math.max(tookMs, (2 * roundTripMs + tookMs) / 3);
         Address address = attempt.address;
-        Map<Address, Long> abandoned = new HashMap<>(suspects);
-        abandoned.values().removeIf(sentNanos -> attempt.sentNanos - sentNanos <= 0);
-        if (!reconnectedNanos.containsKey(address) || attempt.sentNanos - reconnectedNanos.get(address) < 0) {
-            abandoned.remove(address);
-        }
-        abandoned.keySet().forEach(failover::markFailed);
-        suspects.keySet().removeAll(abandoned.keySet());
+        Set<Address> abandoned = suspects.isEmpty() ? Set.of() : abandonSuspects(attempt);
         failover.endpoints().succeeded(address);
         if (!attempt.isStale()) {
-            respondedNanos.put(address, failover.loop().elapsedNanos());
+            respondedNanos.put(address, nowNanos);
             suspects.remove(address);
         }
         if (!abandoned.isEmpty()) {
             endSearch();
-            failover.leave(address, each -> abandoned.containsKey(each.address) && !each.sharesConnection(attempt));
+            failover.leave(address, each -> abandoned.contains(each.address) && !each.sharesConnection(attempt));
         } else if (!attempt.isStale() && probed.contains(address)) {
             suspects.keySet().removeAll(probed);
             endSearch();
         }
+    }
+
+    /** Marks the suspects as failed that {@code attempt} has overtaken on another connection, and returns them. */
+    private Set<Address> abandonSuspects(Attempt attempt) {
+        Map<Address, Long> abandoned = new HashMap<>(suspects);
+        abandoned.values().removeIf(sentNanos -> attempt.sentNanos - sentNanos <= 0);
+        Long reconnected = reconnectedNanos.get(attempt.address);
+        if (reconnected == null || attempt.sentNanos - reconnected < 0) {
+            abandoned.remove(attempt.address);
+        }
+        abandoned.keySet().forEach(failover::markFailed);
+        suspects.keySet().removeAll(abandoned.keySet());
+        return abandoned.keySet();
     }
 
     private void endSearch() {

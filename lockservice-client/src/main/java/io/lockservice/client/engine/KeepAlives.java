@@ -46,7 +46,7 @@ public final class KeepAlives {
     private boolean stopped;
     private boolean blocksWriters;
     private Loop.@Nullable Timer timer;
-    private @Nullable Attempts attempts;
+    private @Nullable CellCall<?> inProgress;
 
     /** Receives the results of the keep-alives. */
     public interface Listener {
@@ -95,8 +95,8 @@ public final class KeepAlives {
         if (timer != null) {
             timer.cancel();
         }
-        if (attempts != null) {
-            attempts.cancel(new IllegalStateException("the session is no longer renewed"));
+        if (inProgress != null) {
+            inProgress.cancel(new IllegalStateException("the session is no longer renewed"));
         }
     }
 
@@ -117,8 +117,8 @@ public final class KeepAlives {
         long waitMs = waits ? waitMs() : 0;
         waitedNanos = waits ? loop.elapsedNanos() : waitedNanos;
         ApiCall<SessionApi.KeptAlive> call = keepAlive(waitMs);
-        Attempts started = failover.start(call.operation());
-        attempts = started;
+        CellCall<Failover.Result> started = failover.start(call.operation());
+        inProgress = started;
         started.resendAs(keepAlive(0).operation(), result -> {
             if (!stopped) {
                 // Ignore the events of this response. They are not acknowledged, so the cell sends them again.
@@ -130,7 +130,7 @@ public final class KeepAlives {
                 return;
             }
             if (result != null) {
-                renewed(call.read(result.response()), result.sentNanos(), started.retries() == 0 ? waitMs : 0);
+                renewed(call.read(result.response()), result.sentNanos(), started.tried() == 1 ? waitMs : 0);
             } else if (failure != null) {
                 failed(failure, waits);
             }

@@ -156,11 +156,11 @@ final class Members {
     }
 
     /**
-     * Polls for membership changes. The request bypasses {@link Attempts}, so that its failures do not appear in the
+     * Polls for membership changes. The request bypasses {@link CellCall}, so that its failures do not appear in the
      * application's log or metrics.
      */
     private void poll() {
-        Address address = endpoints.best(Set.of());
+        Address address = endpoints.best();
         long sentNanos = loop.elapsedNanos();
         list(address, tag, WAIT_MS).onComplete((response, _) -> {
             if (isDiscoveryOff) {
@@ -175,7 +175,7 @@ final class Members {
             boolean hasWaited = response != null && loop.elapsedNanos() - sentNanos >= WAITED_NANOS;
             emptyPolls = hasWaited || !tag.equals(before) ? 0 : emptyPolls + 1;
             // After a failure, try the other addresses in one round that starts at a random time.
-            int round = response == null && !endpoints.best(Set.of()).equals(address) ? endpoints.size() : 1;
+            int round = response == null && !endpoints.best().equals(address) ? endpoints.size() : 1;
             long pauseMs = emptyPolls % round == 0 ? pauses.delayMs(emptyPolls / round) : 0;
             timer = loop.after(emptyPolls == 1 && round > 1 ? failover.retries().spreadMs() : pauseMs, this::poll);
         });

@@ -1,8 +1,8 @@
 package io.lockservice.client.engine;
 
-import io.lockservice.client.calls.ApiRequest;
+import io.lockservice.client.transport.Headers;
 import java.util.ArrayDeque;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the idempotency keys that will never be sent again, for one session or for a client's calls outside
@@ -11,23 +11,20 @@ import java.util.function.Function;
  * event loop.
  */
 final class SpentKeys {
-    private static final String HEADER = "Lockservice-Forget-Key";
+    static final String HEADER = "Lockservice-Forget-Key";
 
     private final ArrayDeque<String> keys = new ArrayDeque<>(1);
 
-    /** Starts an operation with {@code sender}. */
-    Attempts start(ApiRequest operation, Function<ApiRequest, Attempts> sender) {
-        if (!operation.isWrite() || operation.headers().containsKey(HEADER)) {
-            return sender.apply(operation);
+    /** Adds the header that tells the cell to forget the oldest key, if there is one. */
+    Headers forgetOne(Headers headers) {
+        String oldest = keys.poll();
+        return oldest == null ? headers : headers.with(HEADER, oldest);
+    }
+
+    /** Adds a key, unless it is null. */
+    void add(@Nullable String key) {
+        if (key != null) {
+            keys.add(key);
         }
-        String earlier = keys.poll();
-        Attempts started = sender.apply(earlier == null ? operation : operation.header(HEADER, earlier));
-        started.future().onComplete((_, _) -> {
-            String spent = started.spentKey();
-            if (spent != null) {
-                keys.add(spent);
-            }
-        });
-        return started;
     }
 }

@@ -177,13 +177,16 @@ public final class Closing {
     public void release(String lock, Supplier<Future<Void>> release) {
         close("the lock of " + lock, () -> {
             Future<Void> released = release.get();
-            return loop.within(outageTimeoutMs.getAsLong(), released).compose(_ -> {
-                if (released.isComplete()) {
-                    return released;
-                }
+            Promise<Void> confirmed = Promise.promise();
+            Loop.Timer outage = loop.after(outageTimeoutMs.getAsLong(), () -> {
                 keepJvmUntil(released.toCompletionStage().toCompletableFuture());
-                return Future.failedFuture(new TimeoutException());
+                confirmed.tryFail(new TimeoutException());
             });
+            released.onComplete((_, failure) -> {
+                outage.cancel();
+                var _ = failure == null ? confirmed.tryComplete() : confirmed.tryFail(failure);
+            });
+            return confirmed.future();
         });
     }
 
@@ -258,7 +261,7 @@ public final class Closing {
         if (Context.isOnVertxThread()) {
             return Context.isOnEventLoopThread();
         }
-        for (Class<?> type = Thread.currentThread().getClass(); type != null; type = type.getSuperclass()) {
+        for (Class<?> type = Thread.currentThread().getClass(); type != Thread.class; type = type.getSuperclass()) {
             if (type.getName().endsWith(".VertxThread")) {
                 return !isWorker(type);
             }

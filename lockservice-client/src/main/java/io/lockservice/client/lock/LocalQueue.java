@@ -104,7 +104,7 @@ final class LocalQueue {
     /** Lets the readers directly behind the head join its grant, if the cell confirms that they would not overtake a waiting session. */
     private void admitReaders() {
         QueueEntry ahead = head;
-        if (ahead == null || isQueryingCell || recheckTimer != null || ahead.isLeaving()) {
+        if (ahead == null || waiting.isEmpty() || isQueryingCell || recheckTimer != null || ahead.isLeaving()) {
             return;
         }
         List<QueueEntry> readers =

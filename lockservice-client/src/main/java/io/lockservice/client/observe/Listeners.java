@@ -39,6 +39,10 @@ public final class Listeners<L> {
         all.clear();
     }
 
+    public boolean isEmpty() {
+        return all.isEmpty();
+    }
+
     /** The listeners at this moment. */
     public List<L> copy() {
         return List.copyOf(all);

@@ -20,6 +20,11 @@ public final class Observers {
         observers.remove(observer);
     }
 
+    /** Returns whether there is no observer. */
+    public boolean isEmpty() {
+        return observers.isEmpty();
+    }
+
     /** Calls {@code what} with each observer, on the caller's thread. */
     public void tell(Consumer<ClientObserver> what) {
         observers.tellAll(what);

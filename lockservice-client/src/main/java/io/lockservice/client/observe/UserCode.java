@@ -87,7 +87,8 @@ public final class UserCode {
         return false;
     }
 
-    private static void log(String what, Throwable failure) {
+    /** Logs that the code which {@code what} describes has thrown {@code failure}. */
+    public static void log(String what, Throwable failure) {
         try {
             LOG.log(System.Logger.Level.ERROR, what + " failed", failure);
         } catch (RuntimeException | Error unprintable) {

@@ -16,6 +16,7 @@ import io.lockservice.Shards;
 import io.lockservice.Subscription;
 import io.lockservice.WriteOption;
 import io.lockservice.client.internal.log.PlainLog;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -113,7 +114,7 @@ record AsyncService(Calls calls, Locks locks, Files files, Services services) im
 
     @Override
     public CompletableFuture<String> write(String name, byte[] content, WriteOption... options) {
-        byte[] copy = content.clone();
+        Buffer copy = Buffer.buffer(content);
         List<WriteOption> all = List.of(options);
         return calls.future("write", name, () -> files.write(calls.fullName(name), copy, all));
     }

@@ -23,6 +23,7 @@ import io.lockservice.client.internal.lock.EscapedName;
 import io.lockservice.client.internal.lock.ThreadTransactions;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -160,7 +161,7 @@ final class BlockingService implements LockService {
 
     @Override
     public String write(String name, byte[] content, WriteOption... options) throws InterruptedException {
-        byte[] copy = content.clone();
+        Buffer copy = Buffer.buffer(content);
         return calls.await("write", name, () -> files.write(calls.fullName(name), copy, List.of(options)));
     }
 

@@ -8,11 +8,11 @@ import io.lockservice.client.time.Loop;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +96,9 @@ final class Calls {
         if (wasInterrupted && !(use == Use.REQUEST && LeaderThread.ignoresInterrupt())) {
             throw new InterruptedException();
         }
-        CompletableFuture<T> result = new Call<T>(use, true).start(call);
+        Call<T> started = new Call<>(call, use, true);
+        CompletableFuture<T> result = started.result;
+        loop.execute(started::begin);
         try {
             while (true) {
                 try {
@@ -104,7 +106,9 @@ final class Calls {
                 } catch (InterruptedException e) {
                     wasInterrupted = use == Use.REQUEST && LeaderThread.ignoresInterrupt();
                     if (!wasInterrupted) {
-                        if (!result.cancel(false) && !result.isCompletedExceptionally()) {
+                        if (result.cancel(false)) {
+                            started.cancel();
+                        } else if (!result.isCompletedExceptionally()) {
                             discard(result.join());
                         }
                         throw e;
@@ -132,9 +136,13 @@ final class Calls {
 
     /** Starts a call. When it completes, {@code onEnd} receives its failure, or null after a success. */
     <T> CompletableFuture<T> future(Supplier<Pending<T>> call, Use use, Consumer<@Nullable Throwable> onEnd) {
-        CompletableFuture<T> result = new Call<T>(use, false).start(call);
-        var _ = result.whenComplete((_, failure) -> onEnd.accept(failure));
-        return result;
+        Call<T> started = new Call<>(call, use, false);
+        // Add this stage before the call starts. A thread that adds a stage to a completed future may run the
+        // application's stages, and the event loop must not do that.
+        var _ = started.result.whenComplete((_, _) -> started.cancel());
+        loop.execute(started::begin);
+        var _ = started.result.whenComplete((_, failure) -> onEnd.accept(failure));
+        return started.result;
     }
 
     /** Runs application code on another thread, because it may block. */
@@ -172,34 +180,39 @@ final class Calls {
         private final Use use;
         private final boolean isBlocking;
 
-        private Runnable cancel = () -> {};
+        /** Starts the call. It is null after the start, so that the call does not keep its arguments in memory. */
+        private @Nullable Supplier<Pending<T>> starter;
+
+        /** The call in progress, or null before its start and after its end. */
+        private @Nullable Pending<T> pending;
+
         private volatile boolean hasResult;
 
-        Call(Use use, boolean isBlocking) {
+        Call(Supplier<Pending<T>> starter, Use use, boolean isBlocking) {
+            this.starter = starter;
             this.use = use;
             this.isBlocking = isBlocking;
         }
 
-        CompletableFuture<T> start(Supplier<Pending<T>> call) {
-            // Add this stage on the caller's thread. A thread that adds a stage to a completed future may run the
-            // application's stages, and the event loop must not do that.
-            var _ = result.whenComplete((_, _) -> {
-                if (!hasResult) {
-                    loop.execute(this::end);
-                }
-            });
-            loop.execute(() -> {
-                Pending<T> started = begin(call);
-                cancel = started::cancel;
-                if (use == Use.REQUEST) {
-                    lifecycle.keep(this, use, null);
-                }
-                started.future().onComplete(this::complete);
-            });
-            return result;
+        /** Runs on the event loop. */
+        void begin() {
+            Pending<T> started = start(Objects.requireNonNull(starter));
+            starter = null;
+            pending = started;
+            if (use == Use.REQUEST) {
+                lifecycle.keep(this, use, null);
+            }
+            started.future().onComplete(this::complete);
         }
 
-        private Pending<T> begin(Supplier<Pending<T>> call) {
+        /** Cancels the call, unless it has a result. Any thread may call this method. */
+        void cancel() {
+            if (!hasResult) {
+                loop.execute(this::end);
+            }
+        }
+
+        private Pending<T> start(Supplier<Pending<T>> call) {
             currentCaller = caller;
             try {
                 return lifecycle.allows(use, caller) ? call.get() : Pending.failed(Failures.closed());
@@ -212,28 +225,35 @@ final class Calls {
 
         private void complete(T value, @Nullable Throwable failure) {
             hasResult = true;
-            cancel = () -> {};
+            pending = null;
             lifecycle.forget(this);
             if (value instanceof ClientHold hold && isClosing()) {
                 hold.stop(null);
             }
             boolean isEndedByClose = !lifecycle.phase().allows(use) && failure instanceof CancellationException;
-            // The future of a blocking call can be completed on the event loop, because it has no stages of the
-            // application. The blocked thread translates the failure itself.
-            Executor completer = isBlocking ? Runnable::run : Calls.this::offLoop;
-            completer.execute(() -> {
-                if (failure != null) {
-                    Throwable cause = isEndedByClose ? Failures.closedDuring(failure) : failure;
-                    result.completeExceptionally(isBlocking ? cause : Failures.translated(cause));
-                } else if (!result.complete(value)) {
-                    discard(value);
-                }
-            });
+            Throwable cause = isEndedByClose && failure != null ? Failures.closedDuring(failure) : failure;
+            if (isBlocking) {
+                // This future can be completed on the event loop, because it has no stages of the application. The
+                // blocked thread translates the failure itself.
+                deliver(value, cause);
+            } else {
+                offLoop(() -> deliver(value, cause == null ? null : Failures.translated(cause)));
+            }
+        }
+
+        private void deliver(T value, @Nullable Throwable failure) {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (!result.complete(value)) {
+                discard(value);
+            }
         }
 
         @Override
         public Future<Void> end() {
-            cancel.run();
+            if (pending != null) {
+                pending.cancel();
+            }
             return Future.succeededFuture();
         }
     }

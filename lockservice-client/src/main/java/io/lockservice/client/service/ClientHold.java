@@ -10,6 +10,7 @@ import io.lockservice.client.SessionListener;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Checked;
+import io.lockservice.client.time.Loop;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -54,6 +55,12 @@ final class ClientHold implements Hold, Resource {
     /** Completes on the event loop when every lock of this hold is released or lost. */
     private final Promise<Void> locksEnded = Promise.promise();
 
+    /** The timer for the next check of the lease. This field is used only on the event loop. */
+    private Loop.@Nullable Timer leaseTimer;
+
+    /** The number of locks that are neither released nor lost. This field is used only on the event loop. */
+    private int remainingLocks;
+
     /** Removes a reentrant hold from {@link LockOwners}. See {@link #setOwner}. */
     private volatile @Nullable Runnable onClose;
 
@@ -62,6 +69,7 @@ final class ClientHold implements Hold, Resource {
         this.calls = calls;
         this.name = name;
         this.locks = locks;
+        this.remainingLocks = locks.size();
         this.newestLock = locks.getLast();
         this.session = newestLock.session();
         this.marginNanos = TimeUnit.MILLISECONDS.toNanos(settings.stopMarginMs(session.leaseMs()));
@@ -92,19 +100,28 @@ final class ClientHold implements Hold, Resource {
         session.addListener(jeopardyListener);
         // Track this hold until its locks have ended and the application's code has returned. A leader's callback may
         // still call the service after its lock was released or lost.
-        calls.lifecycle.track(this, Future.join(locksEnded.future(), code.returned()));
+        calls.lifecycle.track(this, code.returned().transform(_ -> locksEnded.future()));
+        locksEnded.future().onComplete((_, _) -> {
+            if (leaseTimer != null) {
+                leaseTimer.cancel();
+            }
+            detectLoss();
+            session.removeListener(jeopardyListener);
+        });
         watchLease();
         if (settings.maxHoldMs() > 0) {
             calls.loop
                     .within(settings.maxHoldMs() + MAX_HOLD_GRACE_MS, locksEnded.future())
                     .onSuccess(_ -> releaseAfterMaxHold());
         }
-        locks.forEach(each -> each.onLost(reason -> markLost(reason.detail())));
-        List<Future<Void>> ends = locks.stream()
-                .map(each -> Future.<Void>future(end -> each.onEnd(end::complete)))
-                .toList();
-        Future.join(ends).onComplete(_ -> locksEnded.tryComplete());
-        locksEnded.future().onComplete(_ -> session.removeListener(jeopardyListener));
+        for (HeldLock each : locks) {
+            each.onLost(reason -> markLost(reason.detail()));
+            each.onEnd(() -> {
+                if (--remainingLocks == 0) {
+                    locksEnded.complete();
+                }
+            });
+        }
     }
 
     /**
@@ -114,9 +131,7 @@ final class ClientHold implements Hold, Resource {
     private void watchLease() {
         detectLoss();
         if (machine.phase().ownsLock() && !locksEnded.future().isComplete()) {
-            calls.loop
-                    .within(TimeUnit.NANOSECONDS.toMillis(remainingNanos()), locksEnded.future())
-                    .onSuccess(_ -> watchLease());
+            leaseTimer = calls.loop.after(TimeUnit.NANOSECONDS.toMillis(remainingNanos()), this::watchLease);
         }
     }
 
@@ -253,12 +268,15 @@ final class ClientHold implements Hold, Resource {
     public void close() {
         String failure = failure();
         if (machine.close()) {
-            end();
-            // Throw before waiting for the release. After a loss, the cell is probably unreachable.
-            throwIfFailed(failure);
-            calls.client.closing().release(name, this::release);
-            throwIfFailed(
-                    locks.stream().anyMatch(HeldLock::wasLostBeforeRelease) ? HeldLock.LOST_BEFORE_RELEASE : null);
+            if (failure != null) {
+                // Do not wait for the release. After a loss, the cell is probably unreachable.
+                end();
+                throwIfFailed(failure);
+            }
+            calls.client.closing().release(name, this::end);
+            for (HeldLock each : locks) {
+                throwIfFailed(each.wasLostBeforeRelease() ? HeldLock.LOST_BEFORE_RELEASE : null);
+            }
         }
     }
 

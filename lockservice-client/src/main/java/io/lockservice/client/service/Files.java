@@ -25,6 +25,7 @@ import io.lockservice.client.watch.TreeCache;
 import io.lockservice.client.watch.TreeUpdate;
 import io.lockservice.spi.Options;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** Implements the file calls and the raw requests of a {@code LockService}. This class must be used only on the client's event loop. */
 record Files(Calls calls, SessionKeeper sessions) {
@@ -48,22 +50,21 @@ record Files(Calls calls, SessionKeeper sessions) {
         return orIfMissing(client().call(read), Optional.empty());
     }
 
-    Pending<String> write(String name, byte[] content, List<WriteOption> options) {
-        Optional<Options.Ephemeral> claim = options.stream()
-                .filter(Options.Ephemeral.class::isInstance)
-                .map(Options.Ephemeral.class::cast)
-                .findFirst();
-        boolean isEphemeral = claim.isPresent();
+    Pending<String> write(String name, Buffer content, List<WriteOption> options) {
+        Options.Ephemeral claim = claimIn(options);
+        boolean isEphemeral = claim != null;
         ApiCall<String> write = with(
                 NodeApi.writeFileForTag(checked(name), content, isEphemeral).inFilesView(),
-                options.stream()
-                        .filter(each -> !(each instanceof Options.Ephemeral))
-                        .toList());
+                isEphemeral
+                        ? options.stream()
+                                .filter(each -> !(each instanceof Options.Ephemeral))
+                                .toList()
+                        : options);
         WriteFence fence = fenceIn(options);
         if (!isEphemeral || !calls.claims.isLost(name)) {
             calls.claims.requireNoneLost();
         }
-        if (!isEphemeral) {
+        if (claim == null) {
             return fence.send(write, client()::call);
         }
         // Applications use ephemeral files to claim names, so the write must not replace an existing file.
@@ -77,7 +78,7 @@ record Files(Calls calls, SessionKeeper sessions) {
                 .map(session -> isCancelled.get()
                         ? Pending.<String>failed(Failures.closed())
                         : fence.send(creation, session::call).map(version -> {
-                            calls.claims.add(name, session, claim.orElseThrow().onLost());
+                            calls.claims.add(name, session, claim.onLost());
                             return version;
                         }));
         Pending<String> created = new Pending<>(sent.compose(Pending::future), () -> {
@@ -207,6 +208,15 @@ record Files(Calls calls, SessionKeeper sessions) {
 
     static CellFile fileOf(Contents file) {
         return new CellFile(file.content().bytes(), Version.textOf(file.stat()));
+    }
+
+    private static Options.@Nullable Ephemeral claimIn(List<WriteOption> options) {
+        for (WriteOption each : options) {
+            if (each instanceof Options.Ephemeral claim) {
+                return claim;
+            }
+        }
+        return null;
     }
 
     private static WriteFence fenceIn(List<WriteOption> options) {

@@ -7,6 +7,7 @@ import io.lockservice.client.calls.Problems;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.time.Loop;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -59,11 +60,10 @@ final class LockOwners {
     /** Describes a call for {@link #track}. Throws {@code deadlock} if the call has no time limit and could never succeed. */
     Request checkedRequest(Thread thread, List<String> names, boolean isUnlimited, HoldSettings settings) {
         // A thread may hold several permits of one semaphore, so these permits are not recorded.
-        List<Key> keys = settings.permits() > 1
-                ? List.of()
-                : names.stream()
-                        .map(each -> new Key(thread, calls.fullName(each), settings.permits() > 0))
-                        .toList();
+        List<Key> keys = new ArrayList<>(names.size());
+        if (settings.permits() <= 1) {
+            names.forEach(each -> keys.add(new Key(thread, calls.fullName(each), settings.permits() > 0)));
+        }
         String selfDeadlock = findSelfDeadlock(keys);
         if (isUnlimited && selfDeadlock != null) {
             throw Problems.exception(ProblemCode.DEADLOCK.label(), selfDeadlock);

@@ -1,13 +1,10 @@
 package io.lockservice.client.time;
 
 import io.lockservice.CellException;
-import io.lockservice.client.internal.libraries.Libraries;
-import io.lockservice.client.observe.UserCode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -93,29 +90,13 @@ public interface Loop {
      * none; its handlers must not block there.
      */
     default <T> Future<T> call(Supplier<Future<T>> work) {
-        Promise<T> promise = Promise.promise();
-        Context caller = Vertx.currentContext();
-        try {
-            submit(() -> start(work).onComplete((value, failure) -> {
-                if (caller == null) {
-                    // This runs the handlers that the caller added to the future.
-                    UserCode.run("a handler of a future", () -> promise.complete(value, failure));
-                } else {
-                    handOver(caller, () -> promise.complete(value, failure));
-                }
-            }));
-        } catch (RejectedExecutionException e) {
-            CellException closed = closed(e);
-            // The loop is closed, so run the work on this thread. Work that completes at once, such as closing an ended
-            // session, still succeeds. Any other work fails.
-            execute(() -> start(work)
-                    .onComplete(
-                            promise::tryComplete,
-                            failure ->
-                                    promise.tryFail(failure instanceof RejectedExecutionException ? closed : failure)));
-            promise.tryFail(closed);
-        }
-        return promise.future();
+        return start(OpenCall.of(this, work));
+    }
+
+    /** Starts a call that was created for this loop, and returns its future. It completes as {@link #call} describes. */
+    default <T> Future<T> start(OpenCall<T> call) {
+        call.deliverToApplication(Vertx.currentContext());
+        return call.submit(null);
     }
 
     /**
@@ -175,17 +156,5 @@ public interface Loop {
     /** Converts {@code nanos} to milliseconds, and rounds up so that a timer never fires early. */
     static long ceilMs(long nanos) {
         return nanos <= 0 ? 0 : (nanos + TimeUnit.MILLISECONDS.toNanos(1) - 1) / TimeUnit.MILLISECONDS.toNanos(1);
-    }
-
-    private static <T> Future<T> start(Supplier<Future<T>> work) {
-        // compose() turns anything that the work throws into a failed future.
-        return Future.succeededFuture().compose(_ -> {
-            try {
-                return work.get();
-            } catch (LinkageError failure) {
-                return Future.failedFuture(
-                        Objects.<Throwable>requireNonNullElse(Libraries.explanationOf(failure), failure));
-            }
-        });
     }
 }

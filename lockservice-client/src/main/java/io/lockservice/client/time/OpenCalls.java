@@ -1,39 +1,31 @@
 package io.lockservice.client.time;
 
-import io.lockservice.CellException;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Tracks the futures that a client has returned and not completed yet, so that it can fail them when it is closed. This
- * class must be used only on the client's event loop.
+ * Tracks the calls of a client that have not ended yet, so that it can fail them when it is closed. This class must be
+ * used only on the client's event loop.
  */
 final class OpenCalls {
-    private final Set<Promise<?>> open = new LinkedHashSet<>();
+    private final Set<OpenCall<?>> open = new LinkedHashSet<>();
     private long ended;
     private boolean isClosed;
 
-    /** Returns a future that completes like {@code call}, or fails when the client is closed. */
-    <T> Future<T> track(Future<T> call, Loop loop) {
-        if (call.isComplete()) {
-            ended++;
-            return call;
-        }
+    /** Adds a call that has started. It fails immediately if the client is closed. */
+    void add(OpenCall<?> call) {
         if (isClosed) {
-            return Future.failedFuture(closed());
+            call.end(null, Loop.closed(null));
+        } else {
+            open.add(call);
         }
-        Promise<T> promise = Promise.promise();
-        open.add(promise);
-        call.onComplete((value, failure) -> loop.execute(() -> {
-            if (open.remove(promise)) {
-                ended++;
-                promise.complete(value, failure);
-            }
-        }));
-        return promise.future();
+    }
+
+    /** Records that a call has ended, even if it was never added. */
+    void ended(OpenCall<?> call) {
+        open.remove(call);
+        ended++;
     }
 
     /** Returns how many calls have ended so far. */
@@ -48,12 +40,6 @@ final class OpenCalls {
     /** Fails the open calls, and every later call that does not complete immediately. */
     void close() {
         isClosed = true;
-        List<Promise<?>> all = List.copyOf(open);
-        open.clear();
-        all.forEach(promise -> promise.fail(closed()));
-    }
-
-    private static CellException closed() {
-        return Loop.closed(null);
+        List.copyOf(open).forEach(call -> call.end(null, Loop.closed(null)));
     }
 }

@@ -19,10 +19,16 @@ import org.jspecify.annotations.Nullable;
  * Runs tasks on the Vert.x event loop of the thread that creates it, so that a verticle and its client share a thread.
  * The clients of a worker verticle get a separate context, because the verticle's own context would run the tasks
  * concurrently on worker threads.
+ *
+ * <p>All timers of the loop share one Vert.x timer, the <i>alarm</i>. Cancelling a timer leaves the alarm set, so a call
+ * that completes in time neither creates nor cancels a Vert.x timer.
  */
 public final class VertxLoop implements Loop, ChannelLoop {
     /** This is enough time for an idle thread to exit. A thread that takes longer is still running application code. */
     private static final long THREAD_END_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** Limits a delay to about a century, so that the differences between deadlines do not overflow. */
+    private static final long MAX_DELAY_MS = TimeUnit.DAYS.toMillis(36_500);
 
     private final Vertx vertx;
     private final Context context;
@@ -35,6 +41,13 @@ public final class VertxLoop implements Loop, ChannelLoop {
     /** Reuses threads, because a busy watch needs one for each batch. A thread exits after one idle second. */
     private final ThreadPoolExecutor offloadPool =
             new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), this::daemon);
+
+    private final TimerQueue<Delayed> timers = new TimerQueue<>();
+
+    /** Fires at {@link #alarmNanos}, which is no later than the first timer is due. It is null if there is no timer. */
+    private io.vertx.core.@Nullable Timer alarm;
+
+    private long alarmNanos;
 
     /** The thread of the event loop, once it is known. */
     private volatile @Nullable Thread thread;
@@ -90,7 +103,7 @@ public final class VertxLoop implements Loop, ChannelLoop {
 
     @Override
     public void execute(Runnable task) {
-        if (!Thread.currentThread().equals(thread)) {
+        if (!isCurrent()) {
             context.runOnContext(_ -> {
                 thread = Thread.currentThread();
                 task.run();
@@ -109,9 +122,66 @@ public final class VertxLoop implements Loop, ChannelLoop {
 
     @Override
     public Timer after(long delayMs, Runnable task) {
-        Delayed delayed = new Delayed();
-        execute(() -> delayed.begin(delayMs, task));
-        return delayed;
+        Delayed timer = new Delayed(task);
+        if (isCurrent()) {
+            schedule(timer, delayMs);
+        } else {
+            execute(() -> schedule(timer, delayMs));
+        }
+        return timer;
+    }
+
+    private boolean isCurrent() {
+        return Thread.currentThread().equals(thread);
+    }
+
+    private void schedule(Delayed timer, long delayMs) {
+        if (timer.task != null) {
+            long nowNanos = nanoTime();
+            timers.add(timer, nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.clamp(delayMs, 1, MAX_DELAY_MS)));
+            updateAlarm(nowNanos);
+        }
+    }
+
+    /** Moves the alarm if it would fire too late. Without timers, it is cancelled, so that Vert.x forgets a closed client. */
+    private void updateAlarm(long nowNanos) {
+        Delayed first = timers.first();
+        if (alarm != null && (first == null || first.dueNanos - alarmNanos < 0)) {
+            alarm.cancel();
+            alarm = null;
+        }
+        if (alarm == null && first != null) {
+            alarmNanos = first.dueNanos;
+            // Avoid setTimer(), because its timers are cancelled with the verticle, and the end of a lease would then
+            // go unnoticed.
+            alarm = vertx.timer(Math.max(1, alarmNanos - nowNanos), TimeUnit.NANOSECONDS);
+            alarm.onSuccess(_ -> onAlarm());
+        }
+    }
+
+    private void onAlarm() {
+        if (!context.equals(Vertx.currentContext())) {
+            // The alarm fires on the context of whichever caller has set it, but the other timers do not belong there.
+            context.runOnContext(_ -> runDueTimers());
+        } else {
+            runDueTimers();
+        }
+    }
+
+    private void runDueTimers() {
+        long nowNanos = nanoTime();
+        for (Delayed first = timers.first(); first != null && first.dueNanos - nowNanos <= 0; first = timers.first()) {
+            timers.remove(first);
+            Runnable task = first.task;
+            first.task = null;
+            if (task != null) {
+                execute(task);
+            }
+        }
+        if (alarm != null && alarm.isComplete()) {
+            alarm = null;
+        }
+        updateAlarm(nanoTime());
     }
 
     @Override
@@ -156,25 +226,24 @@ public final class VertxLoop implements Loop, ChannelLoop {
         return created;
     }
 
-    /** A timer that is started on the loop, and that can be cancelled before it has started. */
-    private final class Delayed implements Timer {
-        private io.vertx.core.@Nullable Timer timer;
-        private boolean isCancelled;
+    /** A timer, which can be cancelled before the loop has scheduled it. */
+    private final class Delayed extends TimerQueue.Entry implements Timer {
+        /** Null after the timer has fired or was cancelled. */
+        private @Nullable Runnable task;
 
-        void begin(long delayMs, Runnable task) {
-            if (!isCancelled) {
-                // Avoid setTimer(), because its timers are cancelled with the verticle, and the end of a lease would
-                // then go unnoticed.
-                timer = vertx.timer(Math.max(1, delayMs));
-                timer.onSuccess(_ -> execute(task));
-            }
+        Delayed(Runnable task) {
+            this.task = task;
         }
 
         @Override
         public void cancel() {
-            isCancelled = true;
-            if (timer != null) {
-                timer.cancel();
+            task = null;
+            // After Vert.x is closed, other threads run the client's tasks. They must not modify the queue.
+            if (isCurrent()) {
+                timers.remove(this);
+                if (timers.first() == null) {
+                    updateAlarm(alarmNanos);
+                }
             }
         }
     }

@@ -91,9 +91,13 @@ public final class WatchedLoop implements Loop {
         loop.offload(task);
     }
 
+    /** A call that one of the client's own tasks has made completes directly, because its handlers belong on the loop. */
     @Override
-    public <T> Future<T> call(Supplier<Future<T>> work) {
-        return Loop.super.call(() -> calls.track(work.get(), this));
+    public <T> Future<T> start(OpenCall<T> call) {
+        if (!isWithinTask() || UserCode.isCaller()) {
+            call.deliverToApplication(Vertx.currentContext());
+        }
+        return call.submit(calls);
     }
 
     /**

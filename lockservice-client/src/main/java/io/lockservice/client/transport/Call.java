@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param path path and query, percent-encoded
  * @param headers by name, in order
  * @param body JSON or a file's content; null for none
+ * @param isJson whether the body is known to be one JSON object, so that a transport need not check it
  * @param timeoutMs how long to wait for the response before the attempt fails
  * @param push null if the caller needs only the final response
  *
@@ -24,8 +25,9 @@ public record Call(
         Lane lane,
         HttpMethod method,
         String path,
-        Map<String, String> headers,
+        Headers headers,
         @Nullable Buffer body,
+        boolean isJson,
         long timeoutMs,
         @Nullable Push push) {
     /** The header that names the cell of a call or a response. */
@@ -43,7 +45,12 @@ public record Call(
             Map<String, String> headers,
             @Nullable Buffer body,
             long timeoutMs) {
-        this(address, lane, method, path, headers, body, timeoutMs, null);
+        this(address, lane, method, path, Headers.of(headers), body, false, timeoutMs, null);
+    }
+
+    /** Returns a copy with another timeout and another connection to its caller. */
+    public Call with(long newTimeoutMs, @Nullable Push newPush) {
+        return new Call(address, lane, method, path, headers, body, isJson, newTimeoutMs, newPush);
     }
 
     /**

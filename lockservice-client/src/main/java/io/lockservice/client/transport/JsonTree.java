@@ -12,8 +12,10 @@ import java.io.IOException;
 /**
  * Parses JSON as Jackson's mapper does. The mapper loads hundreds of classes, which would block the event loop at the
  * first response.
+ *
+ * @hidden
  */
-final class JsonTree {
+public final class JsonTree {
     private static final JsonFactory JSON = new JsonFactory();
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
@@ -28,8 +30,8 @@ final class JsonTree {
         }
     }
 
-    /** The recursion is bounded, because the parser limits the nesting depth. */
-    private static JsonNode value(JsonParser parser) throws IOException {
+    /** Reads the value at the current token. The recursion is bounded, because the parser limits the nesting depth. */
+    public static JsonNode value(JsonParser parser) throws IOException {
         return switch (parser.currentToken()) {
             case START_OBJECT -> object(parser);
             case START_ARRAY -> array(parser);

@@ -9,19 +9,63 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The response to one HTTP request. {@link #verdict} tells whether it came from the cell, and not from something else such as a proxy.
- *
- * @param status the HTTP status
- * @param headers with case-insensitive names
- * @param body empty if there was none
- * @param isWhole whether the body is known to be complete. True if the response came over a WebSocket channel; false for plain HTTP, where
- *     the body may have been truncated
  */
-public record Response(int status, MultiMap headers, Buffer body, boolean isWhole) {
+public final class Response {
     private static final int FIRST_ERROR_STATUS = 400;
+
+    private final int status;
+    private final MultiMap headers;
+    private final Buffer body;
+    private final boolean isWhole;
+
+    /** The parsed body, or null if it has not been parsed yet. */
+    private volatile @Nullable JsonNode json;
 
     /** Creates a response that came by HTTP, so its body may be truncated. */
     public Response(int status, MultiMap headers, Buffer body) {
         this(status, headers, body, false);
+    }
+
+    /** Creates a response. The methods with the names of the parameters describe them. */
+    public Response(int status, MultiMap headers, Buffer body, boolean isWhole) {
+        this.status = status;
+        this.headers = headers;
+        this.body = body;
+        this.isWhole = isWhole;
+    }
+
+    /**
+     * Creates a response that came over a channel. {@code json} is its body if the channel has already parsed it.
+     *
+     * @hidden
+     */
+    public static Response onChannel(int status, MultiMap headers, Buffer body, @Nullable JsonNode json) {
+        Response response = new Response(status, headers, body, true);
+        response.json = json;
+        return response;
+    }
+
+    /** Returns the HTTP status. */
+    public int status() {
+        return status;
+    }
+
+    /** Returns the headers, whose names are case-insensitive. */
+    public MultiMap headers() {
+        return headers;
+    }
+
+    /** Returns the body, which is empty if there was none. */
+    public Buffer body() {
+        return body;
+    }
+
+    /**
+     * Returns whether the body is known to be complete. That is true if the response came over a WebSocket channel, and
+     * false for plain HTTP, where the body may have been truncated.
+     */
+    public boolean isWhole() {
+        return isWhole;
     }
 
     /**
@@ -71,8 +115,21 @@ public record Response(int status, MultiMap headers, Buffer body, boolean isWhol
                 && json().path("code").asText().equals(ProblemCode.WRONG_CELL_ID.label());
     }
 
-    /** Returns the body as JSON. If the body is empty or not JSON, returns Jackson's {@link MissingNode}, which has no fields. */
+    /**
+     * Returns the body as JSON. If the body is empty or not JSON, returns Jackson's {@link MissingNode}, which has no fields. The body is
+     * parsed once, so copy the tree before you modify it.
+     */
     public JsonNode json() {
-        return body.length() == 0 ? MissingNode.getInstance() : JsonTree.read(body.getBytes());
+        JsonNode parsed = json;
+        if (parsed == null) {
+            parsed = body.length() == 0 ? MissingNode.getInstance() : JsonTree.read(body.getBytes());
+            json = parsed;
+        }
+        return parsed;
+    }
+
+    @Override
+    public String toString() {
+        return "Response[status=" + status + ", headers=" + headers + ", body=" + body + "]";
     }
 }

@@ -9,6 +9,7 @@ import io.lockservice.client.Pending;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.virtual.ReplicaMode;
+import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,7 @@ class CancelledWriteTest {
         }
         fixture.network.all(ReplicaMode.REFUSING);
         Pending<String> write =
-                files.write(NAME, new byte[1], isEphemeral ? List.of(WriteOption.ephemeral()) : List.of());
+                files.write(NAME, Buffer.buffer("x"), isEphemeral ? List.of(WriteOption.ephemeral()) : List.of());
         fixture.time.advanceMs(100);
         write.cancel();
 

@@ -13,7 +13,7 @@ enum ServiceMutant {
             "but the cell does not|too many at once"),
     A_GRANT_WITHOUT_TIME(
             "internal/lock/LockWait",
-            " && hasTimeToStop(lock.session())",
+            " || !hasTimeToStop(lock.session())",
             "",
             Recipe.SERVICE_LOCK,
             Kind.LATE_ANSWER,

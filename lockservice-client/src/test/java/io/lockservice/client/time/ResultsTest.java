@@ -2,6 +2,7 @@ package io.lockservice.client.time;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.client.observe.UserCode;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
 import io.vertx.core.Future;
@@ -48,6 +49,21 @@ final class ResultsTest {
                         "second",
                         "the next answer"),
                 seen);
+    }
+
+    @Test
+    void theClientsOwnTasksGetResultsDirectlyButListenersOfTheProgramDoNot() throws Exception {
+        onTheLoop(done -> loop.execute(() -> {
+            UserCode.run(
+                    "a listener",
+                    () -> loop.call(() -> Future.succeededFuture("listener")).onSuccess(result -> {
+                        seen.add(result);
+                        done.run();
+                    }));
+            called().complete("own");
+            seen.add("the task ends");
+        }));
+        assertEquals(List.of("own", "the task ends", "listener"), seen);
     }
 
     @Test

@@ -130,6 +130,26 @@ class VertxLoopTest {
         assertFalse(later.get(60, TimeUnit.SECONDS));
     }
 
+    /** The first timer would fire in a day, and a cancelled one has set the shared alarm before the others are added. */
+    @Test
+    void timersFireInTheOrderOfTheirDeadlinesEvenIfOneFails() throws Exception {
+        vertx.exceptionHandler(_ -> {});
+        VertxLoop loop = newLoop();
+        List<String> fired = new ArrayList<>();
+        CompletableFuture<List<String>> all = new CompletableFuture<>();
+        loop.execute(() -> {
+            loop.after(TimeUnit.DAYS.toMillis(1), () -> fired.add("tomorrow"));
+            loop.after(1, () -> fired.add("cancelled")).cancel();
+            loop.after(5, () -> {
+                fired.add("first");
+                throw new IllegalStateException("planted");
+            });
+            loop.after(5, () -> fired.add("second"));
+            loop.after(10, () -> loop.after(1, () -> all.complete(fired)));
+        });
+        assertEquals(List.of("first", "second"), all.get(60, TimeUnit.SECONDS));
+    }
+
     @Test
     void theFailureOfATaskGoesToVertxAndNotToTheCaller() throws Exception {
         CompletableFuture<Throwable> reported = new CompletableFuture<>();

@@ -265,8 +265,8 @@ class TransportContractTest {
         Promise<Void> end = Promise.promise();
         Address address = new Address("127.0.0.1", raw.getLocalPort(), false);
         Push push = new Push(interim -> {}, end.future(), () -> {});
-        Future<Response> sent =
-                transport.send(new Call(address, Lane.WAIT, HttpMethod.GET, "/", Map.of(), null, PATIENT_MS, push));
+        Future<Response> sent = transport.send(
+                new Call(address, Lane.WAIT, HttpMethod.GET, "/", Map.of(), null, PATIENT_MS).with(PATIENT_MS, push));
         try (Socket connection = raw.accept()) {
             reply(connection, "");
             end.fail("cancelled");

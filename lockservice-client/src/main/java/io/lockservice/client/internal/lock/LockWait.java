@@ -19,6 +19,7 @@ import io.lockservice.client.time.Loop;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,8 +62,9 @@ public final class LockWait {
      */
     public Future<WaitResult> begin() {
         if (limit != null) {
-            loop.within(limit.toMillis(), result.future())
-                    .onSuccess(_ -> checkForOutage(retries.connection().responseCount(), 0));
+            Loop.Timer timer = loop.after(
+                    limit.toMillis(), () -> checkForOutage(retries.connection().responseCount(), 0));
+            result.future().onComplete((_, _) -> timer.cancel());
         }
         attempt();
         return result.future();
@@ -135,9 +137,7 @@ public final class LockWait {
         request = null;
         switch (outcome) {
             case WaitResult.Granted granted -> {
-                boolean isUsable =
-                        granted.locks().stream().allMatch(lock -> !lock.isOver() && hasTimeToStop(lock.session()));
-                if (!isUsable || !result.tryComplete(granted)) {
+                if (!areUsable(granted.locks()) || !result.tryComplete(granted)) {
                     Future.join(granted.locks().stream().map(HeldLock::release).toList())
                             .onComplete(_ -> attempt());
                 }
@@ -147,6 +147,15 @@ public final class LockWait {
             case WaitResult.NoResponse _ -> attempt();
             case WaitResult.Busy _, WaitResult.Queued _ -> result.tryComplete(outcome);
         }
+    }
+
+    private boolean areUsable(List<HeldLock> locks) {
+        for (HeldLock lock : locks) {
+            if (lock.isOver() || !hasTimeToStop(lock.session())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Schedules another attempt if the error is temporary, and otherwise fails the wait. */

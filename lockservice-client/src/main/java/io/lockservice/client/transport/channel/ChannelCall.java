@@ -4,7 +4,6 @@ import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
-import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.TimeUnit;
@@ -17,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class ChannelCall {
     private static final int MAX_REPLY_BYTES = 16 * 1024 * 1024;
     private static final int INTERIM = 102;
-    private static final int FIRST_ERROR_STATUS = 400;
 
+    private final long id;
     private final Call call;
     private final RequestMessages messages;
     private final Promise<Response> promise;
@@ -26,14 +25,19 @@ final class ChannelCall {
     private long queuedNanos;
     private Runnable cancelTimer = () -> {};
     private Incoming.@Nullable Reply first;
-    private Buffer body = Buffer.buffer(0);
+    private @Nullable Buffer body;
 
-    ChannelCall(Call call, RequestMessages messages, Promise<Response> promise, long startNanos) {
+    ChannelCall(long id, Call call, RequestMessages messages, Promise<Response> promise, long startNanos) {
+        this.id = id;
         this.call = call;
         this.messages = messages;
         this.promise = promise;
         this.startNanos = startNanos;
         this.queuedNanos = startNanos;
+    }
+
+    long id() {
+        return id;
     }
 
     Call call() {
@@ -61,15 +65,7 @@ final class ChannelCall {
     /** Returns a copy of the call with its remaining timeout. */
     Call withRemainingTimeout(long nowNanos) {
         long elapsedMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - startNanos);
-        return new Call(
-                call.address(),
-                call.lane(),
-                call.method(),
-                call.path(),
-                call.headers(),
-                call.body(),
-                Math.max(1, call.timeoutMs() - elapsedMs),
-                call.push());
+        return call.with(Math.max(1, call.timeoutMs() - elapsedMs), call.push());
     }
 
     /** Returns whether the replica normally responds to this call immediately. */
@@ -101,7 +97,7 @@ final class ChannelCall {
         }
         Push push = call.push();
         if (push != null && chunk.status() == INTERIM && chunk.body() != null) {
-            push.replies().accept(new Response(INTERIM, headers(chunk), chunk.body(), true));
+            push.replies().accept(Response.onChannel(INTERIM, chunk.headers(), chunk.body(), chunk.json()));
             return null;
         }
         if (push != null && chunk.more()) {
@@ -110,24 +106,16 @@ final class ChannelCall {
         Incoming.Reply head = first == null ? chunk : first;
         first = head;
         if (chunk.body() != null) {
-            body = body.length() == 0 ? chunk.body() : body.appendBuffer(chunk.body());
+            body = body == null ? chunk.body() : body.appendBuffer(chunk.body());
         }
-        return chunk.more() ? null : new Response(head.status(), headers(head), body, true);
+        return chunk.more()
+                ? null
+                : Response.onChannel(
+                        head.status(), head.headers(), body == null ? Buffer.buffer(0) : body, head.json());
     }
 
     /** Returns whether the response is longer than any response that a cell sends. */
     boolean isTooLong() {
-        return body.length() > MAX_REPLY_BYTES;
-    }
-
-    /** Adds the content type of a JSON body, which the replica omits on a channel. */
-    private static MultiMap headers(Incoming.Reply head) {
-        MultiMap headers = MultiMap.caseInsensitiveMultiMap();
-        headers.addAll(head.headers());
-        if (head.isJson() && !headers.contains("Content-Type")) {
-            boolean isProblem = head.status() >= FIRST_ERROR_STATUS;
-            headers.add("Content-Type", isProblem ? "application/problem+json" : "application/json");
-        }
-        return headers;
+        return body != null && body.length() > MAX_REPLY_BYTES;
     }
 }

@@ -41,6 +41,7 @@ final class ClientChannel implements Wire.Listener {
     private final ChannelSettings settings;
     private final Owner owner;
     private final Map<Long, ChannelCall> exchanges = new LinkedHashMap<>();
+    private final IncomingReader reader = new IncomingReader();
     private final long startNanos;
     private final long openUntilNanos;
     private Runnable cancelOpenTimer;
@@ -70,6 +71,9 @@ final class ClientChannel implements Wire.Listener {
 
         /** Reports that a channel is about to deliver a successful response. Stale reads are not reported. */
         void served(ClientChannel serving);
+
+        /** Reports that a channel leads to a cell other than the one that {@code rejected} names. */
+        void rejectedCellId(Call rejected);
 
         /**
          * Reports that a channel has ended. If {@code atFault} is set, the owner must not open another channel to this
@@ -104,11 +108,11 @@ final class ClientChannel implements Wire.Listener {
         // is needed even after a timeout has removed the call.
         lastNumber++;
         long id = lastNumber * 2 + (messages.isKeepAlive() ? 1 : 0);
-        ChannelCall exchange = new ChannelCall(call, messages, promise, loop.nanoTime());
+        ChannelCall exchange = new ChannelCall(id, call, messages, promise, loop.nanoTime());
         exchanges.put(id, exchange);
-        exchange.timer(loop.later(call.timeoutMs(), () -> onTimeout(id, exchange)));
+        exchange.timer(loop.later(call.timeoutMs(), () -> onTimeout(exchange)));
         if (outbox != null) {
-            outbox.add(id, exchange);
+            outbox.add(exchange);
         }
         Push push = call.push();
         if (push != null) {
@@ -119,7 +123,7 @@ final class ClientChannel implements Wire.Listener {
     private void onCancelled(long id, Throwable why) {
         ChannelCall exchange = exchanges.get(id);
         if (exchange != null) {
-            cancel(id, exchange);
+            cancel(exchange);
             exchange.promise().fail(why);
         }
     }
@@ -212,7 +216,7 @@ final class ClientChannel implements Wire.Listener {
             return;
         }
         try {
-            switch (IncomingReader.read(utf8)) {
+            switch (reader.read(utf8)) {
                 case Incoming.Reply reply -> reply(reply, utf8.length);
                 case Incoming.Credit credit -> credit(credit);
                 case Incoming.Hello hello -> hello(hello);
@@ -234,15 +238,15 @@ final class ClientChannel implements Wire.Listener {
         // Leave room for a whole message in the window, or both sides could wait for each other.
         creditAtBytes = Math.min(hello.windowBytes() / CREDIT_DIVISOR, hello.windowBytes() - MAX_MESSAGE_BYTES);
         checkActivity();
-        exchanges.forEach((id, exchange) -> {
+        exchanges.values().forEach(exchange -> {
             exchange.queued(loop.nanoTime());
             if (exchange.messages().isKeepAlive()) {
-                opened.add(id, exchange);
+                opened.add(exchange);
             }
         });
-        exchanges.forEach((id, exchange) -> {
+        exchanges.values().forEach(exchange -> {
             if (!exchange.messages().isKeepAlive()) {
-                opened.add(id, exchange);
+                opened.add(exchange);
             }
         });
         owner.opened(this);
@@ -263,21 +267,23 @@ final class ClientChannel implements Wire.Listener {
         returnCredit(reply.id() % 2 == 1 ? 0 : bytes, wire);
         Response response = exchange == null ? null : exchange.addPart(reply);
         if (exchange != null && response != null) {
-            long tookMs = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - exchange.queuedNanos());
+            long tookMs = TimeUnit.NANOSECONDS.toMillis(lastReceivedNanos - exchange.queuedNanos());
             openingMs = Math.min(openingMs, ROUND_TRIPS_TO_OPEN * tookMs);
             if (exchange.messages().isComplete()) {
-                remove(reply.id(), exchange);
+                remove(exchange);
             } else {
                 // The request was rejected before it was completely sent. Cancel it, so that the replica does not wait
                 // for the rest.
-                cancel(reply.id(), exchange);
+                cancel(exchange);
             }
             if (response.succeeded() && !Call.isStale(exchange.call().path())) {
                 owner.served(this);
+            } else if (response.rejectsCellId()) {
+                owner.rejectedCellId(exchange.call());
             }
             exchange.promise().complete(response);
         } else if (exchange != null && exchange.isTooLong()) {
-            cancel(reply.id(), exchange);
+            cancel(exchange);
             exchange.promise().fail(new ChannelBrokenException(address + " sent a response that is too long"));
         }
     }
@@ -298,11 +304,11 @@ final class ClientChannel implements Wire.Listener {
         return "{\"" + field + "\":" + value + "}";
     }
 
-    private void onTimeout(long id, ChannelCall exchange) {
+    private void onTimeout(ChannelCall exchange) {
         TimeoutException late = new TimeoutException(
                 address + " did not respond within " + exchange.call().timeoutMs() + " ms");
         boolean written = exchange.messages().isBegun();
-        cancel(id, exchange);
+        cancel(exchange);
         if (lastReceivedNanos - exchange.queuedNanos() <= 0) {
             ping();
         }
@@ -310,19 +316,19 @@ final class ClientChannel implements Wire.Listener {
                 .fail(written ? late : new NotSentException("no capacity on the channel to " + address, late));
     }
 
-    private void cancel(long id, ChannelCall exchange) {
+    private void cancel(ChannelCall exchange) {
         if (exchange.messages().isBegun() && wire != null) {
-            wire.text(notice("cancel", id));
+            wire.text(notice("cancel", exchange.id()));
         }
-        remove(id, exchange);
+        remove(exchange);
     }
 
-    private void remove(long id, ChannelCall exchange) {
+    private void remove(ChannelCall exchange) {
         usedNanos = loop.nanoTime();
-        exchanges.remove(id);
+        exchanges.remove(exchange.id());
         exchange.stopTimer();
         if (outbox != null) {
-            outbox.finished(id, exchange);
+            outbox.finished(exchange);
         }
         if (isRetired && exchanges.isEmpty()) {
             end("was replaced", false);
@@ -363,10 +369,10 @@ final class ClientChannel implements Wire.Listener {
      * behind their bodies.
      */
     void retire(String why) {
-        Map<Long, ChannelCall> others = new LinkedHashMap<>(exchanges);
-        others.values()
-                .removeIf(each ->
-                        each.expectsImmediateResponse() && each.messages().isBegun());
+        List<ChannelCall> others = exchanges.values().stream()
+                .filter(each ->
+                        !each.expectsImmediateResponse() || !each.messages().isBegun())
+                .toList();
         if (others.size() == exchanges.size()) {
             end(why, false);
             return;
@@ -375,7 +381,7 @@ final class ClientChannel implements Wire.Listener {
         owner.retired(this);
         others.forEach(this::cancel);
         ChannelBrokenException broken = new ChannelBrokenException(address + " " + why);
-        others.values().forEach(each -> failOver(each, false, broken));
+        others.forEach(each -> failOver(each, false, broken));
     }
 
     private void end(String why, boolean atFault) {

@@ -1,7 +1,8 @@
 package io.lockservice.client.transport.channel;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A message from the replica. */
@@ -11,8 +12,9 @@ sealed interface Incoming {
      *
      * @param windowBytes how many bytes each side may send before it gets credit for them
      * @param maxRequests maximum number of requests in progress, without keep-alives
+     * @param commonHeaders whether the replica remembers the common headers of requests
      */
-    record Hello(int windowBytes, int maxRequests) implements Incoming {}
+    record Hello(int windowBytes, int maxRequests, boolean commonHeaders) implements Incoming {}
 
     /**
      * A response or a part of one.
@@ -21,15 +23,15 @@ sealed interface Incoming {
      * @param status the HTTP status in the first part, else 0
      * @param headers in the first part only
      * @param body the whole body or a part of it; null if there is none
-     * @param isJson whether the body was sent as JSON, not as Base64
+     * @param json the parsed body; null unless it was sent as JSON
      * @param more whether another part follows
      */
     record Reply(
             long id,
             int status,
-            Map<String, String> headers,
+            MultiMap headers,
             @Nullable Buffer body,
-            boolean isJson,
+            @Nullable JsonNode json,
             boolean more) implements Incoming {}
 
     /** The replica has read this many more bytes. */

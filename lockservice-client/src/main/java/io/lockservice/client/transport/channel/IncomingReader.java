@@ -4,107 +4,140 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.client.transport.JsonTree;
+import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one message. The JSON in a response is copied unchanged. Unknown fields are ignored, so that newer replicas can
- * add some, but a message of an unknown kind is rejected.
+ * Reads the messages of one channel, in the order in which they arrive. Unknown fields are ignored, so that newer
+ * replicas can add some, but a message of an unknown kind is rejected. This class must be used only on the client's
+ * event loop.
  */
 final class IncomingReader {
     private static final JsonFactory JSON = new JsonFactory();
+    private static final int FIRST_ERROR_STATUS = 400;
 
-    private final byte[] utf8;
-    private final Map<String, String> headers = new LinkedHashMap<>();
-    private @Nullable Incoming controlMessage;
-    private long id;
-    private int status;
-    private @Nullable Buffer body;
-    private boolean isJson;
-    private boolean more;
+    /** The headers of the last response that had an object in the field {@code common}, or null before the first one. */
+    private @Nullable MultiMap remembered;
 
-    private IncomingReader(byte[] utf8) {
-        this.utf8 = utf8;
-    }
-
-    /** The message in these bytes. */
-    static Incoming read(byte[] utf8) throws ProtocolException {
+    /** Returns the message in these bytes. */
+    Incoming read(byte[] utf8) throws ProtocolException {
         // Jackson would accept UTF-16 as well.
         expect(utf8.length > 1 && utf8[0] == '{' && utf8[1] != 0);
-        IncomingReader reader = new IncomingReader(utf8);
+        Message message = new Message(utf8);
         try (JsonParser parser = JSON.createParser(utf8)) {
-            reader.object(parser);
+            message.object(parser);
         } catch (JsonProcessingException e) {
             throw new ProtocolException("an invalid message: " + e.getOriginalMessage());
         } catch (IOException e) {
             throw new ProtocolException("an invalid message: " + e.getMessage());
         }
-        return reader.result();
+        return message.result();
     }
 
-    private void object(JsonParser parser) throws IOException, ProtocolException {
-        expect(parser.nextToken() == JsonToken.START_OBJECT);
-        while (parser.nextToken() == JsonToken.FIELD_NAME) {
-            String name = parser.currentName();
-            JsonToken value = parser.nextToken();
-            field(name, value, parser);
+    /** Collects the fields of one message. */
+    private final class Message {
+        private final byte[] utf8;
+        private final MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+        private @Nullable Incoming controlMessage;
+        private long id;
+        private int status;
+        private @Nullable Buffer body;
+        private @Nullable JsonNode json;
+        private boolean more;
+
+        Message(byte[] utf8) {
+            this.utf8 = utf8;
         }
-        expect(parser.currentToken() == JsonToken.END_OBJECT && parser.nextToken() == null);
-    }
 
-    private void field(String name, JsonToken value, JsonParser parser) throws IOException, ProtocolException {
-        switch (name) {
-            case "id" -> id = parser.getLongValue();
-            case "status" -> status = parser.getIntValue();
-            case "more" -> more = parser.getBooleanValue();
-            case "base64" -> body = Buffer.buffer(parser.getBinaryValue());
-            case "body" -> {
-                body = rawJson(parser);
-                isJson = true;
+        void object(JsonParser parser) throws IOException, ProtocolException {
+            expect(parser.nextToken() == JsonToken.START_OBJECT);
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                String name = parser.currentName();
+                JsonToken value = parser.nextToken();
+                field(name, value, parser);
             }
-            case "headers" -> {
-                expect(value == JsonToken.START_OBJECT);
-                while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                    String header = parser.currentName();
-                    expect(parser.nextToken() == JsonToken.VALUE_STRING);
-                    headers.put(header, parser.getText());
-                }
+            expect(parser.currentToken() == JsonToken.END_OBJECT && parser.nextToken() == null);
+        }
+
+        private void field(String name, JsonToken value, JsonParser parser) throws IOException, ProtocolException {
+            switch (name) {
+                case "id" -> id = parser.getLongValue();
+                case "status" -> status = parser.getIntValue();
+                case "more" -> more = parser.getBooleanValue();
+                case "base64" -> body = Buffer.buffer(parser.getBinaryValue());
+                case "body" -> jsonBody(parser);
+                case "headers" -> readHeaders(parser, headers);
+                case "common" -> common(value, parser);
+                case "credit" -> controlMessage = new Incoming.Credit(parser.getLongValue());
+                case "drain" -> controlMessage = parser.getBooleanValue() ? new Incoming.Drain() : controlMessage;
+                case "hello" -> controlMessage = hello(value, parser);
+                case "problem" -> controlMessage = problem(value, parser);
+                default -> parser.skipChildren();
             }
-            case "credit" -> controlMessage = new Incoming.Credit(parser.getLongValue());
-            case "drain" -> controlMessage = parser.getBooleanValue() ? new Incoming.Drain() : controlMessage;
-            case "hello" -> controlMessage = hello(value, parser);
-            case "problem" -> controlMessage = problem(value, parser);
-            default -> parser.skipChildren();
+        }
+
+        private void common(JsonToken value, JsonParser parser) throws IOException, ProtocolException {
+            if (value == JsonToken.VALUE_TRUE) {
+                expect(remembered != null);
+            } else {
+                remembered = MultiMap.caseInsensitiveMultiMap();
+                readHeaders(parser, remembered);
+            }
+            headers.addAll(Objects.requireNonNull(remembered));
+        }
+
+        /** Parses the body, and also keeps its bytes unchanged. */
+        private void jsonBody(JsonParser parser) throws IOException {
+            int start = (int) parser.currentTokenLocation().getByteOffset();
+            json = JsonTree.value(parser);
+            int end = (int) parser.currentLocation().getByteOffset();
+            body = Buffer.buffer(end - start).appendBytes(utf8, start, end - start);
+        }
+
+        Incoming result() throws ProtocolException {
+            if (controlMessage != null) {
+                return controlMessage;
+            }
+            expect(id > 0 && status >= 0 && status < 1_000 && !(more && json != null));
+            if (json != null && !headers.contains("Content-Type")) {
+                // The replica omits the content type of a JSON body on a channel.
+                headers.add(
+                        "Content-Type", status >= FIRST_ERROR_STATUS ? "application/problem+json" : "application/json");
+            }
+            return new Incoming.Reply(id, status, headers, body, json, more);
         }
     }
 
-    private Buffer rawJson(JsonParser parser) throws IOException {
-        int start = (int) parser.currentTokenLocation().getByteOffset();
-        parser.skipChildren();
-        // The parser reads a string to its end only on request.
-        parser.finishToken();
-        int end = (int) parser.currentLocation().getByteOffset();
-        return Buffer.buffer(end - start).appendBytes(utf8, start, end - start);
+    private static void readHeaders(JsonParser parser, MultiMap headers) throws IOException, ProtocolException {
+        expect(parser.currentToken() == JsonToken.START_OBJECT);
+        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+            expect(parser.nextToken() == JsonToken.VALUE_STRING);
+            headers.add(name, parser.getText());
+        }
     }
 
     private static Incoming hello(JsonToken value, JsonParser parser) throws IOException, ProtocolException {
         expect(value == JsonToken.START_OBJECT);
         int windowBytes = 0;
         int maxRequests = 0;
+        boolean commonHeaders = false;
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName();
             parser.nextToken();
             switch (name) {
                 case "windowBytes" -> windowBytes = parser.getIntValue();
                 case "maxRequests" -> maxRequests = parser.getIntValue();
+                case "commonHeaders" -> commonHeaders = parser.getBooleanValue();
                 default -> parser.skipChildren();
             }
         }
         expect(windowBytes >= ClientChannel.MAX_MESSAGE_BYTES && maxRequests > 0);
-        return new Incoming.Hello(windowBytes, maxRequests);
+        return new Incoming.Hello(windowBytes, maxRequests, commonHeaders);
     }
 
     private static Incoming problem(JsonToken value, JsonParser parser) throws IOException, ProtocolException {
@@ -119,14 +152,6 @@ final class IncomingReader {
             }
         }
         return new Incoming.Problem(detail);
-    }
-
-    private Incoming result() throws ProtocolException {
-        if (controlMessage != null) {
-            return controlMessage;
-        }
-        expect(id > 0 && status >= 0 && status < 1_000 && !(more && isJson));
-        return new Incoming.Reply(id, status, headers, body, isJson, more);
     }
 
     private static void expect(boolean isValid) throws ProtocolException {

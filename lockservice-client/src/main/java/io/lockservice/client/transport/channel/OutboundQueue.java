@@ -1,10 +1,8 @@
 package io.lockservice.client.transport.channel;
 
-import io.lockservice.text.Utf8;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the outgoing messages of one channel. Keep-alives are sent immediately. Other requests are sent in order,
@@ -19,16 +17,21 @@ final class OutboundQueue {
     private final int windowBytes;
     private final int maxRequests;
     private final int maxWaits;
-    // These maps have requests by id, in the order of sending. The requests in `sending` count as in progress.
-    private final Map<Long, ChannelCall> sending = new LinkedHashMap<>();
-    private final Map<Long, ChannelCall> heldCalls = new LinkedHashMap<>();
-    private final Map<Long, ChannelCall> heldWaits = new LinkedHashMap<>();
+    private final RequestWriter writer;
+
+    /** The requests that count as in progress and have messages left, in the order of their turns. */
+    private final Deque<ChannelCall> sending = new ArrayDeque<>();
+
+    // The requests that wait for a place among those in progress, with the oldest first.
+    private final Deque<ChannelCall> heldCalls = new ArrayDeque<>();
+    private final Deque<ChannelCall> heldWaits = new ArrayDeque<>();
     private long inFlightBytes;
     private int requests;
     private int waits;
 
     OutboundQueue(Wire wire, Incoming.Hello hello, int maxWaitingCalls) {
         this.wire = wire;
+        this.writer = new RequestWriter(hello.commonHeaders());
         this.windowBytes = hello.windowBytes();
         this.maxRequests = hello.maxRequests();
         int waitLimit = maxRequests - Math.max(1, maxRequests / CALL_RESERVE_DIVISOR);
@@ -36,24 +39,31 @@ final class OutboundQueue {
     }
 
     /** Sends the request now, or as soon as flow control allows. */
-    void add(long id, ChannelCall exchange) {
+    void add(ChannelCall exchange) {
         if (exchange.messages().isKeepAlive()) {
-            wire.text(Objects.requireNonNull(exchange.messages().next(id, Long.MAX_VALUE)));
+            wire.text(Objects.requireNonNull(exchange.messages().next(exchange.id(), Long.MAX_VALUE, writer)));
         } else {
-            (exchange.waits() ? heldWaits : heldCalls).put(id, exchange);
+            held(exchange).add(exchange);
             send();
         }
+    }
+
+    private Deque<ChannelCall> held(ChannelCall exchange) {
+        return exchange.waits() ? heldWaits : heldCalls;
     }
 
     /**
      * Removes a request that has completed or was cancelled. Its remaining messages are not sent, and another request
      * may take its place.
      */
-    void finished(long id, ChannelCall exchange) {
-        if (exchange.messages().isKeepAlive() || heldCalls.remove(id) != null || heldWaits.remove(id) != null) {
+    void finished(ChannelCall exchange) {
+        RequestMessages messages = exchange.messages();
+        if (messages.isKeepAlive() || (!messages.isBegun() && held(exchange).remove(exchange))) {
             return;
         }
-        sending.remove(id);
+        if (!messages.isComplete()) {
+            sending.remove(exchange);
+        }
         requests--;
         waits -= exchange.waits() ? 1 : 0;
         send();
@@ -68,17 +78,15 @@ final class OutboundQueue {
     private void send() {
         admit();
         while (!sending.isEmpty()) {
-            Map.Entry<Long, ChannelCall> turn = sending.entrySet().iterator().next();
-            long id = turn.getKey();
-            ChannelCall exchange = turn.getValue();
-            String message = exchange.messages().next(id, windowBytes - inFlightBytes);
+            ChannelCall exchange = sending.getFirst();
+            String message = exchange.messages().next(exchange.id(), windowBytes - inFlightBytes, writer);
             if (message == null) {
                 return;
             }
-            inFlightBytes += Utf8.length(message);
-            sending.remove(id);
+            inFlightBytes += writer.messageBytes();
+            sending.removeFirst();
             if (!exchange.messages().isComplete()) {
-                sending.put(id, exchange);
+                sending.add(exchange);
             }
             wire.text(message);
         }
@@ -86,23 +94,15 @@ final class OutboundQueue {
 
     private void admit() {
         while (requests < maxRequests) {
-            Long call = first(heldCalls);
-            Long wait = waits < maxWaits ? first(heldWaits) : null;
-            if (call == null && wait == null) {
+            ChannelCall call = heldCalls.peek();
+            ChannelCall wait = waits < maxWaits ? heldWaits.peek() : null;
+            ChannelCall next = wait == null || (call != null && call.id() < wait.id()) ? call : wait;
+            if (next == null) {
                 return;
             }
-            boolean isCall = wait == null || (call != null && call < wait);
-            long id = isCall && call != null ? call : wait == null ? 0 : wait;
-            ChannelCall next = (isCall ? heldCalls : heldWaits).remove(id);
-            if (next != null) {
-                sending.put(id, next);
-                requests++;
-                waits += isCall ? 0 : 1;
-            }
+            sending.add(held(next).remove());
+            requests++;
+            waits += next.waits() ? 1 : 0;
         }
-    }
-
-    private static @Nullable Long first(Map<Long, ChannelCall> held) {
-        return held.isEmpty() ? null : held.keySet().iterator().next();
     }
 }

@@ -79,11 +79,6 @@ final class ReplicaConnection implements ClientChannel.Owner {
             sendOverHttp(call, promise);
             return;
         }
-        promise.future().onSuccess(response -> {
-            if (response.isWhole() && response.rejectsCellId()) {
-                leaveOtherCell(call);
-            }
-        });
         if (!Objects.equals(authorization, current)) {
             authorization = current;
             forgetChannels();
@@ -104,7 +99,8 @@ final class ReplicaConnection implements ClientChannel.Owner {
      * Switches to HTTP, because a channel stays connected to one replica. With HTTP, a proxy in front of several cells
      * can choose again for each attempt.
      */
-    private void leaveOtherCell(Call rejected) {
+    @Override
+    public void rejectedCellId(Call rejected) {
         rejectedCellId = rejected.headers().get(Call.CELL_ID);
         rejectedNanos = loop.nanoTime();
         forgetChannels();

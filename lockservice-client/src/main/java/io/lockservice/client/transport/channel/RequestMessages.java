@@ -2,23 +2,18 @@ package io.lockservice.client.transport.channel;
 
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Call;
-import io.lockservice.text.JsonString;
-import io.lockservice.text.Utf8;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
-import java.util.Base64;
-import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a call as one or more messages. A JSON body is sent as it is if it fits into one message. Everything else is
+ * Divides a call into one or more messages. A JSON body is sent as it is if it fits into one message. Everything else is
  * sent as Base64, in several parts if it is long. Files are always sent as Base64, even if they contain JSON, because
  * they must be stored unchanged. This class must be used only on the client's event loop.
  */
 final class RequestMessages {
-    private static final int USUAL_HEAD_BYTES = 400;
     private static final int MAX_HEAD_BYTES = 7 * 1024;
     private static final int MAX_JSON_BYTES = 24 * 1024;
     // A multiple of three, so that Base64 has no padding between parts. With the head, it fits into one message.
@@ -32,9 +27,6 @@ final class RequestMessages {
     private final Buffer body;
     private final boolean isJson;
     private final boolean isKeepAlive;
-
-    /** The JSON fields with the method, the path and the headers, which go into the first message. */
-    private final String head;
 
     private int from;
     private boolean begun;
@@ -50,21 +42,19 @@ final class RequestMessages {
         this.body = Objects.requireNonNullElse(call.body(), NO_BODY);
         this.isJson = !call.path().startsWith(FILES)
                 && body.length() <= MAX_JSON_BYTES
-                && isJson(header(call, "Content-Type"))
-                && JsonValidator.canBeSpliced(body.getBytes());
+                && isJson(call.headers().getIgnoringCase("Content-Type"))
+                && (call.isJson() || JsonValidator.canBeSpliced(body.getBytes()));
         this.isKeepAlive = call.method().equals(HttpMethod.POST)
                 && body.length() <= CHUNK_BYTES
                 && KEEP_ALIVE.matcher(call.path()).matches();
-        this.head = head();
     }
 
     /**
      * Returns the messages of a call, or null if the call cannot be sent on a channel with this {@code authorization}.
      */
     static @Nullable RequestMessages of(Call call, @Nullable String authorization) {
-        RequestMessages messages = new RequestMessages(call);
-        boolean sameCaller = Objects.equals(header(call, "Authorization"), authorization);
-        return Utf8.length(messages.head) <= MAX_HEAD_BYTES && sameCaller ? messages : null;
+        boolean sameCaller = Objects.equals(call.headers().getIgnoringCase("Authorization"), authorization);
+        return sameCaller && RequestWriter.maxHeadBytes(call) <= MAX_HEAD_BYTES ? new RequestMessages(call) : null;
     }
 
     /** Returns whether this is a keep-alive, which counts neither towards the window nor as a request in progress. */
@@ -77,21 +67,28 @@ final class RequestMessages {
      * call has at least one message.
      */
     @Nullable
-    String next(long id, long roomBytes) {
+    String next(long id, long roomBytes, RequestWriter writer) {
         if (neededBytes > roomBytes) {
             return null;
         }
         int to = isJson ? body.length() : Math.min(body.length(), from + CHUNK_BYTES);
-        String text = "{\"id\":" + id + (begun ? "" : head) + bodyFields(to) + "}";
-        int bytes = Utf8.length(text);
-        if (bytes > roomBytes) {
-            neededBytes = bytes;
+        writer.begin(id);
+        if (!begun) {
+            writer.head(call, isJson, isKeepAlive);
+        }
+        if (isJson) {
+            writer.json(body);
+        } else if (body.length() > 0) {
+            writer.base64(body, from, to);
+        }
+        if (writer.messageBytes() > roomBytes) {
+            neededBytes = writer.messageBytes();
             return null;
         }
         neededBytes = 0;
         begun = true;
         from = to;
-        return text;
+        return writer.finish();
     }
 
     /** Returns whether any message has been written. */
@@ -104,50 +101,9 @@ final class RequestMessages {
         return begun && from == body.length();
     }
 
-    /** Returns the JSON fields with the bytes of the body between {@link #from} and {@code to}. */
-    private String bodyFields(int to) {
-        if (isJson) {
-            return ",\"body\":" + body;
-        }
-        if (body.length() == 0) {
-            return "";
-        }
-        String chunk = Base64.getEncoder().encodeToString(body.getBytes(from, to));
-        return ",\"base64\":\"" + chunk + (to < body.length() ? "\",\"more\":true" : "\"");
-    }
-
-    private String head() {
-        StringBuilder json = new StringBuilder(USUAL_HEAD_BYTES);
-        JsonString.append(json.append(",\"method\":"), call.method().name());
-        JsonString.append(json.append(",\"path\":"), call.path());
-        boolean hasHeaders = false;
-        for (Map.Entry<String, String> header : call.headers().entrySet()) {
-            // The channel has its own authorization, and a JSON body needs no content type.
-            if (!isNamed(header, "Authorization") && !(isJson && isNamed(header, "Content-Type"))) {
-                JsonString.append(json.append(hasHeaders ? "," : ",\"headers\":{"), header.getKey());
-                JsonString.append(json.append(':'), header.getValue());
-                hasHeaders = true;
-            }
-        }
-        return json.append(hasHeaders ? "}" : "").toString();
-    }
-
     private static boolean isJson(@Nullable String contentType) {
         return contentType != null
                 && (contentType.equals(JSON)
                         || contentType.split(";", 2)[0].strip().equalsIgnoreCase(JSON));
-    }
-
-    private static @Nullable String header(Call call, String name) {
-        for (Map.Entry<String, String> header : call.headers().entrySet()) {
-            if (isNamed(header, name)) {
-                return header.getValue();
-            }
-        }
-        return null;
-    }
-
-    private static boolean isNamed(Map.Entry<String, String> header, String name) {
-        return header.getKey().equalsIgnoreCase(name);
     }
 }

@@ -59,6 +59,7 @@ final class WebSocketDialer implements Dialer {
         options.setURI(address + PATH);
         options.addSubProtocol(SUBPROTOCOL);
         options.putHeader("Lockservice-Notices", "drain");
+        options.putHeader("Lockservice-Headers", "common");
         // Only browsers send an origin.
         options.setAllowOriginHeader(false);
         // The channel's own timeout must fire first and report a silent replica. This timeout would look like a

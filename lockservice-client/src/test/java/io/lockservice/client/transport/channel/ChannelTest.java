@@ -487,8 +487,8 @@ class ChannelTest {
         List<Response> pushed = new ArrayList<>();
         Promise<Void> end = Promise.promise();
         Push push = new Push(pushed::add, end.future(), () -> {});
-        Future<Response> poll =
-                transport.send(new Call(A, Lane.WAIT, HttpMethod.GET, "/v1/events", Map.of(), null, 13_000, push));
+        Future<Response> poll = transport.send(
+                new Call(A, Lane.WAIT, HttpMethod.GET, "/v1/events", Map.of(), null, 13_000).with(13_000, push));
         replica.hello(32, 1_024);
         String interim = "{\"id\":2,\"status\":102,\"headers\":{},\"body\":{}}";
         replica.say(interim);

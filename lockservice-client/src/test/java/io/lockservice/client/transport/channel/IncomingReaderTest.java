@@ -4,13 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class IncomingReaderTest {
     private static Incoming read(String message) throws ProtocolException {
-        return IncomingReader.read(message.getBytes(StandardCharsets.UTF_8));
+        return new IncomingReader().read(message.getBytes(StandardCharsets.UTF_8));
     }
 
     @ParameterizedTest
@@ -37,7 +38,7 @@ class IncomingReaderTest {
     @Test
     void readsHelloCreditAndProblem() throws ProtocolException {
         assertEquals(
-                new Incoming.Hello(262_144, 1_024),
+                new Incoming.Hello(262_144, 1_024, false),
                 read("{\"hello\":{\"cell\":\"local\",\"replica\":1,\"windowBytes\":262144,\"maxRequests\":1024}}"));
         assertEquals(new Incoming.Credit(16_384), read("{\"credit\":16384}"));
         assertEquals(
@@ -45,9 +46,37 @@ class IncomingReaderTest {
                 read("{\"problem\":{\"code\":\"bad-request\",\"extra\":{\"detail\":\"x\"},\"detail\":\"no\"}}"));
     }
 
+    @Test
+    void theBodyIsParsedWithTheMessage() throws ProtocolException {
+        Incoming.Reply reply = (Incoming.Reply) read("{\"id\":2,\"status\":409,\"body\":{\"code\":\"lock-held\"}}");
+        assertEquals("{\"code\":\"lock-held\"}", String.valueOf(reply.json()));
+        assertEquals("application/problem+json", reply.headers().get("content-type"));
+    }
+
+    @Test
+    void commonHeadersApplyOnlyToTheResponsesThatReferToThem() throws ProtocolException {
+        IncomingReader reader = new IncomingReader();
+        assertEquals("A=1 B=2 Own=x", headers(reader, "'common':{'A':'1','B':'2'},'headers':{'Own':'x'}"));
+        assertEquals("Own=y", headers(reader, "'headers':{'Own':'y'}"));
+        assertEquals("A=1 B=2", headers(reader, "'common':true,'headers':{}"));
+        assertEquals("A=3", headers(reader, "'common':{'A':'3'},'headers':{}"));
+        assertEquals("A=3 Own=z", headers(reader, "'common':true,'headers':{'Own':'z'}"));
+    }
+
+    private static String headers(IncomingReader reader, String fields) throws ProtocolException {
+        String message = "{'id':2,'status':200," + fields + "}";
+        Incoming.Reply reply =
+                (Incoming.Reply) reader.read(message.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+        return reply.headers().entries().stream()
+                .map(each -> each.getKey() + "=" + each.getValue())
+                .collect(Collectors.joining(" "));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "{\"id\":2,\"common\":true}",
+                "{\"id\":2,\"common\":[]}",
                 "{\"hello\":{\"windowBytes\":32767,\"maxRequests\":1024}}",
                 "{\"hello\":{\"windowBytes\":262144,\"maxRequests\":0}}",
                 "{\"hello\":7}",
@@ -64,9 +93,9 @@ class IncomingReaderTest {
     @Test
     void takesUtf8Only() {
         byte[] utf16 = "{\"credit\":1}".getBytes(StandardCharsets.UTF_16LE);
-        assertThrows(ProtocolException.class, () -> IncomingReader.read(utf16));
+        assertThrows(ProtocolException.class, () -> new IncomingReader().read(utf16));
         byte[] broken = "{\"id\":2,\"body\":\"x\"}".getBytes(StandardCharsets.ISO_8859_1);
         broken[broken.length - 3] = (byte) 0xff;
-        assertThrows(ProtocolException.class, () -> IncomingReader.read(broken));
+        assertThrows(ProtocolException.class, () -> new IncomingReader().read(broken));
     }
 }

@@ -30,6 +30,8 @@ class RequestMessagesTest {
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final String LOCK = "/v1/locks/ls/local/x";
 
+    private final RequestWriter writer = new RequestWriter(false);
+
     private static Call call(HttpMethod method, String path, Map<String, String> headers, @Nullable Buffer body) {
         return new Call(Address.parse("http://a:1"), Lane.CALL, method, path, headers, body, 3_000);
     }
@@ -44,15 +46,15 @@ class RequestMessagesTest {
         return messages;
     }
 
-    private static String only(Call call) {
+    private String only(Call call) {
         RequestMessages messages = messages(call);
-        String message = messages.next(7, ClientChannel.MAX_MESSAGE_BYTES);
+        String message = messages.next(7, ClientChannel.MAX_MESSAGE_BYTES, writer);
         assertNotNull(message);
         assertTrue(messages.isComplete());
         return message;
     }
 
-    private static String withBody(String path, Buffer body) {
+    private String withBody(String path, Buffer body) {
         return only(call(HttpMethod.PUT, path, JSON, body));
     }
 
@@ -116,10 +118,10 @@ class RequestMessagesTest {
         Map<String, String> headers = Map.of("Content-Type", "application/json", "H", "y".repeat(6_900));
         RequestMessages json =
                 messages(call(HttpMethod.PUT, LOCK, headers, Buffer.buffer("{\"note\":\"" + note + "\"}")));
-        assertNotNull(json.next(1L << 52, ClientChannel.MAX_MESSAGE_BYTES));
+        assertNotNull(json.next(1L << 52, ClientChannel.MAX_MESSAGE_BYTES, writer));
         assertTrue(json.isComplete());
         RequestMessages bytes = messages(call(HttpMethod.PUT, LOCK, headers, Buffer.buffer(new byte[25_000])));
-        assertNotNull(bytes.next(1L << 52, ClientChannel.MAX_MESSAGE_BYTES));
+        assertNotNull(bytes.next(1L << 52, ClientChannel.MAX_MESSAGE_BYTES, writer));
         assertFalse(bytes.isComplete());
         assertNull(of(call(HttpMethod.GET, "/", Map.of("H", "y".repeat(7_200)), null), null));
     }
@@ -129,8 +131,8 @@ class RequestMessagesTest {
         Map<String, String> mine = Map.of("authorization", "Bearer a");
         RequestMessages same = of(call(HttpMethod.GET, "/", mine, null), "Bearer a");
         assertNotNull(same);
-        assertFalse(
-                String.valueOf(same.next(1, ClientChannel.MAX_MESSAGE_BYTES)).contains("Bearer"));
+        assertFalse(String.valueOf(same.next(1, ClientChannel.MAX_MESSAGE_BYTES, writer))
+                .contains("Bearer"));
         assertNull(of(call(HttpMethod.GET, "/", mine, null), "Bearer b"));
         assertNull(of(call(HttpMethod.GET, "/", mine, null), null));
         assertNull(of(call(HttpMethod.GET, "/", Map.of(), null), "Bearer a"));
@@ -142,10 +144,10 @@ class RequestMessagesTest {
         RequestMessages first = RequestMessages.of(call, null);
         assertNotNull(first);
         int bytes = only(call).length();
-        assertNull(first.next(7, bytes - 1));
+        assertNull(first.next(7, bytes - 1, writer));
         assertFalse(first.isBegun());
         assertNotNull(RequestMessages.of(call(HttpMethod.GET, "/other", Map.of(), null), null));
-        assertEquals(only(call), String.valueOf(first.next(7, bytes)));
+        assertEquals(only(call), String.valueOf(first.next(7, bytes, writer)));
     }
 
     @Test
@@ -161,10 +163,10 @@ class RequestMessagesTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
         for (RequestMessages each : all) {
-            assertNotNull(each.next(1, ClientChannel.MAX_MESSAGE_BYTES));
+            assertNotNull(each.next(1, ClientChannel.MAX_MESSAGE_BYTES, writer));
         }
         long bytes = (threads.getCurrentThreadAllocatedBytes() - before) / all.size();
-        assertTrue(bytes < 40_000, () -> "a message needs " + bytes + " bytes of memory");
+        assertTrue(bytes < 6_000, () -> "a message needs " + bytes + " bytes of memory");
     }
 
     @Test
