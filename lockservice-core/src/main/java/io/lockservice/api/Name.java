@@ -54,18 +54,7 @@ public record Name(String path) implements Comparable<Name> {
      * @throws ProblemException {@link ProblemCode#BAD_NAME} or {@link ProblemCode#WRONG_CELL}
      */
     public static Name parse(String text, String cell) {
-        if (!text.startsWith("/ls/")) {
-            throw badNameException("a name starts with /ls/<cell>; this is '" + truncateForMessage(text) + "'");
-        }
-        boolean isZnode = isIn(text, ZNODES);
-        int components = countComponents(text);
-        int maxComponents = isZnode ? MAX_ZNODE_COMPONENTS : MAX_COMPONENTS;
-        if (components > maxComponents) {
-            throw badNameException("a name has at most " + maxComponents + " components; this has " + components);
-        }
-        for (int start = 1; start <= text.length(); start = endOfComponent(text, start) + 1) {
-            checkComponent(text, start, endOfComponent(text, start), isZnode);
-        }
+        checkComponents(text);
         int cellEnd = endOfComponent(text, CELL_NAME_START);
         boolean isRealName = hasCellName(text, cellEnd, cell);
         if (!isRealName && !hasCellName(text, cellEnd, LOCAL_CELL_ALIAS)) {
@@ -74,8 +63,38 @@ public record Name(String path) implements Comparable<Name> {
                     "this is cell '" + cell + "', the name is in cell '" + text.substring(CELL_NAME_START, cellEnd)
                             + "'; ask that cell");
         }
-        String path = isRealName ? text : "/ls/" + cell + text.substring(cellEnd);
-        int maxBytes = isZnode ? MAX_ZNODE_BYTES : MAX_BYTES;
+        return checkLength(isRealName ? text : "/ls/" + cell + text.substring(cellEnd));
+    }
+
+    /**
+     * Parses a name without checking which cell it belongs to.
+     *
+     * @throws ProblemException {@link ProblemCode#BAD_NAME}
+     */
+    public static Name inAnyCell(String path) {
+        checkComponents(path);
+        return checkLength(path);
+    }
+
+    private static void checkComponents(String text) {
+        if (!text.startsWith("/ls/")) {
+            throw badNameException("a name starts with /ls/<cell>; this is '" + truncateForMessage(text) + "'");
+        }
+        boolean isZnode = isIn(text, ZNODES);
+        int maxComponents = isZnode ? MAX_ZNODE_COMPONENTS : MAX_COMPONENTS;
+        int components = countComponents(text);
+        if (components > maxComponents) {
+            throw badNameException("a name has at most " + maxComponents + " components; this has " + components);
+        }
+        int end;
+        for (int start = CELL_NAME_START; start <= text.length(); start = end + 1) {
+            end = endOfComponent(text, start);
+            checkComponent(text, start, end, isZnode);
+        }
+    }
+
+    private static Name checkLength(String path) {
+        int maxBytes = isIn(path, ZNODES) ? MAX_ZNODE_BYTES : MAX_BYTES;
         if (exceedsBytes(path, 0, path.length(), maxBytes)) {
             throw badNameException("a name has at most " + maxBytes + " bytes; this has " + Utf8.length(path));
         }
@@ -131,10 +150,10 @@ public record Name(String path) implements Comparable<Name> {
         if (text.charAt(start) == '.' && (end - start == 1 || (end - start == 2 && text.charAt(start + 1) == '.'))) {
             throw badNameException("'.' and '..' are not components of a name");
         }
-        int codePoint;
-        for (int i = start; i < end; i += Character.charCount(codePoint)) {
-            codePoint = text.codePointAt(i);
-            if (isControlOrLoneSurrogate(codePoint)) {
+        for (int i = start; i < end; i++) {
+            char next = text.charAt(i);
+            boolean isPrintableAscii = next >= ' ' && next <= '~';
+            if (!isPrintableAscii && (Character.isISOControl(next) || isLoneSurrogate(text, i))) {
                 throw badNameException("a name has no control characters and is valid UTF-8");
             }
         }
@@ -195,6 +214,11 @@ public record Name(String path) implements Comparable<Name> {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
+    /** Whether the last component is {@code component}, which contains no slash. */
+    public boolean hasLeaf(String component) {
+        return path.endsWith(component) && path.startsWith("/", path.length() - component.length() - 1);
+    }
+
     /** The name of a child of this node. */
     public Name child(String component) {
         return new Name(path + "/" + component);
@@ -236,8 +260,12 @@ public record Name(String path) implements Comparable<Name> {
         return path.hashCode();
     }
 
+    /** Compares the UTF-8 bytes. {@link String#compareTo} is much faster than a loop, and its order differs only if both paths have a surrogate or a higher character. */
     @Override
     public int compareTo(Name other) {
+        if (isBelowSurrogates()) {
+            return path.compareTo(other.path);
+        }
         int shorter = Math.min(path.length(), other.path.length());
         for (int i = 0; i < shorter; i++) {
             char left = path.charAt(i);
@@ -254,13 +282,26 @@ public record Name(String path) implements Comparable<Name> {
         return path;
     }
 
+    /** The JIT compiler removes this loop for a path of Latin-1 characters. */
+    private boolean isBelowSurrogates() {
+        for (int i = 0; i < path.length(); i++) {
+            if (path.charAt(i) >= Character.MIN_SURROGATE) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Sorts surrogates after all other characters, as in UTF-8. */
     private static int utf8SortKey(char c) {
         return Character.isSurrogate(c) ? c + 0x10000 : c;
     }
 
-    private static boolean isControlOrLoneSurrogate(int codePoint) {
-        return Character.isISOControl(codePoint) || (codePoint >= 0xD800 && codePoint <= 0xDFFF);
+    private static boolean isLoneSurrogate(String text, int index) {
+        char next = text.charAt(index);
+        return Character.isLowSurrogate(next)
+                ? index == 0 || !Character.isHighSurrogate(text.charAt(index - 1))
+                : Character.isHighSurrogate(next) && text.codePointAt(index) == next;
     }
 
     private static String truncateForMessage(String text) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,14 +79,23 @@ public final class Value {
 
     /** The commands of this value, or an empty list if it is not a batch. */
     public List<byte[]> commands() {
+        return commands(WireReader::bytes);
+    }
+
+    /** A reader for each of the {@link #commands}. This does not copy the commands. */
+    public List<WireReader> commandReaders() {
+        return commands(WireReader::nested);
+    }
+
+    private <T> List<T> commands(Function<WireReader, T> next) {
         WireReader in = new WireReader(bytes);
         if (in.tag() != BATCH) {
             return List.of();
         }
         int count = in.count();
-        List<byte[]> commands = new ArrayList<>(count);
+        List<T> commands = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            commands.add(in.bytes());
+            commands.add(next.apply(in));
         }
         in.expectEnd();
         return Collections.unmodifiableList(commands);

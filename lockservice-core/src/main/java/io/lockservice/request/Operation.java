@@ -201,10 +201,8 @@ public final class Operation {
 
     public List<Action> actions() {
         List<Action> all = new ArrayList<>(Integer.bitCount(actions));
-        for (Action action : ALL_ACTIONS) {
-            if (does(action)) {
-                all.add(action);
-            }
+        for (int rest = actions; rest != 0; rest &= rest - 1) {
+            all.add(ALL_ACTIONS[Integer.numberOfTrailingZeros(rest)]);
         }
         return all;
     }
@@ -238,8 +236,8 @@ public final class Operation {
     }
 
     private boolean any(Action.Balance balance) {
-        for (Action action : ALL_ACTIONS) {
-            if (action.balance == balance && does(action)) {
+        for (int rest = actions; rest != 0; rest &= rest - 1) {
+            if (ALL_ACTIONS[Integer.numberOfTrailingZeros(rest)].balance == balance) {
                 return true;
             }
         }

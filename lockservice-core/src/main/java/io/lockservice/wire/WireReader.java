@@ -114,9 +114,19 @@ public final class WireReader {
         return value;
     }
 
+    /** Returns a reader of what {@link #bytes} would return, without copying it. */
+    public WireReader nested() {
+        int length = count();
+        position += length;
+        return new WireReader(buffer, position - length, length);
+    }
+
     /** A length in bytes, then UTF-8. */
     public String text() {
         int length = count();
+        if (length == 0) {
+            return "";
+        }
         String value = new String(buffer, position, length, StandardCharsets.UTF_8);
         position += length;
         return value;

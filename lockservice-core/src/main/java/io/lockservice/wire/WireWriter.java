@@ -1,5 +1,6 @@
 package io.lockservice.wire;
 
+import io.lockservice.text.Utf8;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -162,9 +163,28 @@ public final class WireWriter {
         return this;
     }
 
-    /** A length in bytes, then UTF-8. */
+    /** A length in bytes, then UTF-8. ASCII text needs no temporary array. */
     public WireWriter text(String value) {
-        return bytes(value.getBytes(StandardCharsets.UTF_8));
+        int chars = value.length();
+        if (measures) {
+            int bytes = Utf8.length(value);
+            passed += numberLength(bytes) + bytes;
+            return this;
+        }
+        int start = length;
+        number(chars).ensure(chars);
+        byte[] target = buffer;
+        int offset = length;
+        for (int i = 0; i < chars; i++) {
+            char next = value.charAt(i);
+            if (next >= Utf8.FIRST_NON_ASCII) {
+                length = start;
+                return bytes(value.getBytes(StandardCharsets.UTF_8));
+            }
+            target[offset + i] = (byte) next;
+        }
+        length += chars;
+        return this;
     }
 
     /** One byte that is 1 if there is a text, then the text. */

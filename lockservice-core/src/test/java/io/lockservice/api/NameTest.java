@@ -145,6 +145,16 @@ class NameTest {
         assertEquals(leaves, names.stream().map(Name::leaf).toList());
     }
 
+    /** A range of names ends with such a bound. */
+    @Test
+    void aLowSurrogateSortsAfterEveryCharacterOfAName() {
+        Name bound = Name.root(CELL).child("" + Character.MAX_LOW_SURROGATE);
+        for (String leaf : List.of("a", "é", "\ue000", "\ufffd", "😀")) {
+            assertTrue(Name.root(CELL).child(leaf).compareTo(bound) < 0, leaf);
+            assertTrue(bound.compareTo(Name.root(CELL).child(leaf)) > 0, leaf);
+        }
+    }
+
     @Test
     void namesAreInTheOrderOfTheirUtf8BytesSoThatASubtreeIsContiguous() {
         Random random = new Random(1);

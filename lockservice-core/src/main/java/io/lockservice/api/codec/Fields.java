@@ -41,12 +41,8 @@ public final class Fields {
 
     /** Reads a node name, without checking which cell it belongs to. Throws if the name is not valid. */
     public static Name name(WireReader in) {
-        String path = in.text();
-        int cellEnd = path.indexOf('/', "/ls/".length());
-        String cell =
-                path.startsWith("/ls/") ? path.substring("/ls/".length(), cellEnd < 0 ? path.length() : cellEnd) : "";
         try {
-            return Name.parse(path, cell);
+            return Name.inAnyCell(in.text());
         } catch (ProblemException e) {
             throw new WireException("not a name: " + e.problem().detail());
         }
