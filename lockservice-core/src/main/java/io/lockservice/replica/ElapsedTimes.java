@@ -35,7 +35,7 @@ final class ElapsedTimes implements Elapsed {
     private final TreeMap<Long, Long> blockedNanos = new TreeMap<>();
 
     private final Map<Long, Long> queuedNanos = new HashMap<>();
-    private final Map<String, Long> ticketAt = new HashMap<>();
+    private final Map<Waiter, Long> ticketAt = new HashMap<>();
     private final ToLongFunction<String> leaseRemainingMs;
     private final LongUnaryOperator delayRemainingMs;
     private long nowNanos;
@@ -43,6 +43,8 @@ final class ElapsedTimes implements Elapsed {
 
     /** The holds without a time are older than this. */
     private long knownFromNanos;
+
+    private record Waiter(String lock, String session) {}
 
     ElapsedTimes(ToLongFunction<String> leaseRemainingMs, LongUnaryOperator delayRemainingMs, long nowNanos) {
         this.nowNanos = nowNanos;
@@ -142,7 +144,7 @@ final class ElapsedTimes implements Elapsed {
 
     /** A session entered the queue of a lock, or is still in it. */
     private void queued(String name, String session, QueuePlace place) {
-        Long before = ticketAt.put(key(name, session), place.ticket());
+        Long before = ticketAt.put(new Waiter(name, session), place.ticket());
         if (before != null && before != place.ticket()) {
             queuedNanos.remove(before);
         }
@@ -193,14 +195,10 @@ final class ElapsedTimes implements Elapsed {
     }
 
     private void left(String name, String session) {
-        Long ticket = ticketAt.remove(key(name, session));
+        Long ticket = ticketAt.isEmpty() ? null : ticketAt.remove(new Waiter(name, session));
         if (ticket != null) {
             queuedNanos.remove(ticket);
         }
-    }
-
-    private static String key(String name, String session) {
-        return session + name;
     }
 
     @Override

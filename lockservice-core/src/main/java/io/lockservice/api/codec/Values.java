@@ -17,6 +17,7 @@ import io.lockservice.api.event.EventPosition;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the values in requests and replies. Tags are part of the format: never reuse one. */
@@ -183,7 +184,11 @@ public final class Values {
     }
 
     static void writeStat(WireWriter out, Stat stat) {
-        out.text(stat.name());
+        writeStat(out, stat, stat.name());
+    }
+
+    private static void writeStat(WireWriter out, Stat stat, String name) {
+        out.text(name);
         kind(out, stat.kind());
         out.tag((stat.ephemeral() ? EPHEMERAL : 0)
                         | (stat.modifiedAt() == 0 ? 0 : STAT_HAS_TIMES)
@@ -257,12 +262,21 @@ public final class Values {
 
     /** Writes an event. */
     public static void event(WireWriter out, Event event) {
+        event(out, event, Values::writeStat);
+    }
+
+    /** Writes an event whose stat, if it has one, gets an empty name. The name of the event is the same. */
+    public static void eventWithUnnamedStat(WireWriter out, Event event) {
+        event(out, event, (w, stat) -> writeStat(w, stat, ""));
+    }
+
+    private static void event(WireWriter out, Event event, BiConsumer<WireWriter, Stat> stat) {
         out.number(event.revision()).number(event.index());
         out.tag(tagOf(event.type())
                 | (event.readAcl() == null ? 0 : EVENT_HAS_ACL)
                 | (event.time() == 0 ? 0 : EVENT_HAS_TIME));
         out.optionalText(event.name());
-        Fields.optional(out, event.stat(), Values::writeStat);
+        Fields.optional(out, event.stat(), stat);
         out.optionalText(event.session()).number(event.token());
         if (event.readAcl() != null) {
             out.text(event.readAcl());

@@ -37,14 +37,43 @@ final class EventBlock {
         this.weight = weight;
     }
 
-    /** Encodes {@code events}, which must not be empty. {@code sum} is the sum of their hashes. Overwrites {@code out}. */
-    static EventBlock of(List<Event> events, long sum, WireWriter out) {
-        out.clear();
-        events.forEach(event -> Values.event(out, withStatNamed("", event)));
-        long weight = events.stream().mapToLong(EventBlock::weight).sum();
-        Event last = events.getLast();
-        return new EventBlock(
-                out.toBytes(), events.size(), sum, weight, new EventPosition(last.revision(), last.index()));
+    /** Collects the events of the next block. It hashes and weighs each event at once, while the event is still in the processor's cache. */
+    static final class Builder {
+        private final WireWriter encoded = new WireWriter();
+        private List<Event> events = new ArrayList<>();
+        private long sum;
+        private long weight;
+
+        void add(Event event) {
+            events.add(event);
+            sum += EventLog.hash(event);
+            weight += weight(event);
+        }
+
+        /** The events that were added. This is a view. */
+        List<Event> events() {
+            return events;
+        }
+
+        /** The sum of the hashes of the events. */
+        long sum() {
+            return sum;
+        }
+
+        /** The block of the events that were added. There must be at least one. */
+        EventBlock build() {
+            encoded.clear();
+            events.forEach(event -> Values.eventWithUnnamedStat(encoded, event));
+            Event last = events.getLast();
+            return new EventBlock(
+                    encoded.toBytes(), events.size(), sum, weight, new EventPosition(last.revision(), last.index()));
+        }
+
+        void clear() {
+            events = new ArrayList<>(events.size());
+            sum = 0;
+            weight = 0;
+        }
     }
 
     /** The block with these {@link #bytes}. Passes on each event, and throws {@link io.lockservice.wire.WireException} if one is damaged. */
@@ -75,15 +104,15 @@ final class EventBlock {
         List<Event> events = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Event event = Values.event(in);
-            events.add(withStatNamed(Objects.requireNonNullElse(event.name(), ""), event));
+            events.add(withNamedStat(event));
         }
         return Collections.unmodifiableList(events);
     }
 
     /** A stat has the name of its event, so a block stores the name only once. */
-    private static Event withStatNamed(String name, Event event) {
+    private static Event withNamedStat(Event event) {
         Stat of = event.stat();
-        return of == null ? event : event.withStat(of.named(name));
+        return of == null ? event : event.withStat(of.named(Objects.requireNonNullElse(event.name(), "")));
     }
 
     /** About the bytes of an event in a block. It decides which events the cell drops, so it must never change. */

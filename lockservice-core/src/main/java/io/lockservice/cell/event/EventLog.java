@@ -11,7 +11,6 @@ import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.WireException;
-import io.lockservice.wire.WireWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -47,12 +46,10 @@ public final class EventLog implements Table {
     private final HeapLimit limit;
     private final ArrayDeque<EventBlock> full = new ArrayDeque<>();
     private final ProtectedDeletions deletions = new ProtectedDeletions();
-    private final WireWriter scratch = new WireWriter();
+    private final EventBlock.Builder open = new EventBlock.Builder();
     /** The block that was read last, with its events. Thousands of streams read the same block after a write. */
     private @Nullable Decoded decoded;
 
-    private List<Event> open = new ArrayList<>();
-    private long openSum;
     private long openBytes;
     private int openLongChars;
     private long fullBytes;
@@ -125,17 +122,19 @@ public final class EventLog implements Table {
             index(event);
             count++;
             kept++;
-            openSum += hash(event);
             openBytes += ObjectSizes.of(event);
             openLongChars += longChars(event);
             if (count % BLOCK == 0 || openLongChars >= MAX_LONG_CHARS) {
-                addFull(EventBlock.of(open, openSum, scratch));
-                openLongChars = 0;
-                openSum = 0;
-                openBytes = 0;
-                open = new ArrayList<>();
+                addFull(open.build());
+                clearOpen();
             }
         }
+    }
+
+    private void clearOpen() {
+        open.clear();
+        openBytes = 0;
+        openLongChars = 0;
     }
 
     /** A deletion hides only earlier revisions. Leaving out the others makes the index the same after a restart. */
@@ -256,7 +255,7 @@ public final class EventLog implements Table {
     private Iterator<List<Event>> behind(EventPosition after) {
         Stream<List<Event>> blocks =
                 full.stream().filter(block -> block.last().compareTo(after) > 0).map(this::decode);
-        return Stream.concat(blocks, Stream.of(open)).iterator();
+        return Stream.concat(blocks, Stream.of(open.events())).iterator();
     }
 
     private List<Event> decode(EventBlock block) {
@@ -270,12 +269,9 @@ public final class EventLog implements Table {
     public void forgetThrough(long revision) {
         full.clear();
         deletions.forgetThrough(revision);
-        open = new ArrayList<>();
+        clearOpen();
         kept = 0;
-        openLongChars = 0;
-        openBytes = 0;
         fullBytes = 0;
-        openSum = 0;
         sum = 0;
         // Round up, so that the next event starts a new block.
         count = (count + BLOCK - 1) / BLOCK * BLOCK;
@@ -284,7 +280,7 @@ public final class EventLog implements Table {
 
     /** The current log. Copies only references. */
     public Copy copy() {
-        return new Copy(header(), List.copyOf(full), List.copyOf(open));
+        return new Copy(header(), List.copyOf(full), List.copyOf(open.events()));
     }
 
     /** Restores the header, before the events are {@linkplain #add added}. */
@@ -297,7 +293,9 @@ public final class EventLog implements Table {
     public void restoreBlock(byte[] encoded) {
         EventBlock block = EventBlock.read(encoded, this::index);
         long room = BLOCK - count % BLOCK;
-        if (!open.isEmpty() || block.count() > room || (block.count() < room && block.weight() < MAX_LONG_CHARS)) {
+        if (!open.events().isEmpty()
+                || block.count() > room
+                || (block.count() < room && block.weight() < MAX_LONG_CHARS)) {
             throw new WireException("a block of " + block.count() + " events does not fit after event " + count);
         }
         count += block.count();
@@ -311,7 +309,7 @@ public final class EventLog implements Table {
 
     @Override
     public long sum() {
-        return sum + openSum + header().hash();
+        return sum + open.sum() + header().hash();
     }
 
     @Override

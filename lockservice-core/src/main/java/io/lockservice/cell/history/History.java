@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,8 +45,9 @@ public final class History {
 
     private final Namespace namespace;
     private final HeapLimit limit;
-    private final HistoryRules rules = new HistoryRules();
-    private final PastVersions versions = new PastVersions();
+    private final HistoryScope scope = new HistoryScope();
+    private final HistoryRules rules = new HistoryRules(scope);
+    private final PastVersions versions = new PastVersions(scope);
     private final DeletionChunks chunks = new DeletionChunks();
     private final ClockDoubts doubts = new ClockDoubts(versions);
     private final Horizons horizons;
@@ -53,7 +55,12 @@ public final class History {
     public History(Namespace namespace, HeapLimit limit) {
         this.namespace = namespace;
         this.limit = limit;
-        horizons = new Horizons(namespace, versions);
+        horizons = new Horizons(namespace, versions, scope);
+    }
+
+    /** Selects at least the names whose changes {@link #record} and {@link #protect} must be told. */
+    public Predicate<Name> scope() {
+        return scope;
     }
 
     public HistoryRules rules() {

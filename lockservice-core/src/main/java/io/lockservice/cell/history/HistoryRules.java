@@ -16,9 +16,14 @@ public final class HistoryRules implements Table {
     public static final int MAX = 2_000;
 
     private final TreeMap<Name, HistoryRule> rules = new TreeMap<>();
+    private final HistoryScope scope;
     private boolean hasBegun;
     private long sum;
     private long heapBytes;
+
+    HistoryRules(HistoryScope scope) {
+        this.scope = scope;
+    }
 
     /** Whether the cell has got its first rules. */
     public boolean hasBegun() {
@@ -38,6 +43,7 @@ public final class HistoryRules implements Table {
     public void put(HistoryRule rule) {
         remove(rule.name());
         rules.put(rule.name(), rule);
+        scope.addRule(rule.name());
         count(rule, 1);
     }
 
@@ -62,7 +68,7 @@ public final class HistoryRules implements Table {
         return rules.size();
     }
 
-    /** The deepest rule at or above {@code name}, or null if there is none. Every write asks, so this copies few names. */
+    /** The deepest rule at or above {@code name}, or null if there is none. Many writes ask, so this copies few names. */
     public @Nullable HistoryRule ruleFor(Name name) {
         Map.Entry<Name, HistoryRule> before = rules.floorEntry(name);
         if (before == null) {

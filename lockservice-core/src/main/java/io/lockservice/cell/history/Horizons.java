@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Horizons implements Table {
     private final Namespace namespace;
     private final PastVersions versions;
+    private final HistoryScope scope;
     private final TreeMap<Name, Horizon> entries = new TreeMap<>();
     private long sum;
     private long heapBytes;
@@ -52,13 +53,15 @@ public final class Horizons implements Table {
         }
     }
 
-    Horizons(Namespace namespace, PastVersions versions) {
+    Horizons(Namespace namespace, PastVersions versions, HistoryScope scope) {
+        this.scope = scope;
         this.namespace = namespace;
         this.versions = versions;
     }
 
     /** Adds or replaces an entry. */
     public void put(Horizon horizon) {
+        scope.add(horizon.node());
         count(entries.put(horizon.node(), horizon), -1);
         count(horizon, 1);
     }

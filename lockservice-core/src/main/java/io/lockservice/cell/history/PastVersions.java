@@ -36,6 +36,7 @@ public final class PastVersions implements Table {
     /** By {@link Totals#directory}. Only looked up, never iterated. */
     private final Map<String, Long> directories = new HashMap<>();
 
+    private final HistoryScope scope;
     private long sum;
     private long heapBytes;
     private long contentBytes;
@@ -51,11 +52,16 @@ public final class PastVersions implements Table {
         }
     }
 
+    PastVersions(HistoryScope scope) {
+        this.scope = scope;
+    }
+
     /** Adds a version that was replaced after all others. */
     public void add(PastVersion past) {
         Check.that(byAge.isEmpty() || byAge.lastKey().compareTo(past.position()) < 0, "versions come in order");
         byName.computeIfAbsent(past.name(), _ -> new ArrayList<>(1)).add(past);
         names.add(past.name());
+        scope.add(past.name());
         byAge.put(past.position(), past);
         count(past, 1);
     }

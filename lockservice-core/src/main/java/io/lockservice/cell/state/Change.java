@@ -27,18 +27,18 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what one command does; {@link #applied} turns it into {@link Applied}. Most commands need no map or set, so each is
- * made with its first entry.
+ * Collects what one command does; {@link #applied} turns it into {@link Applied}. Most collections of a command have at most one
+ * entry, so each is immutable until it gets its second.
  */
 public final class Change {
     private final long revision;
     private final long timeMs;
     private final LivingSessions sessions;
-    private final List<Grant> grants = new ArrayList<>();
-    private final List<String> ended = new ArrayList<>();
-    private final List<Applied.Place> withdrawn = new ArrayList<>();
-    private final List<Applied.Delay> delays = new ArrayList<>();
-    private final List<Happened> happened = new ArrayList<>();
+    private List<Grant> grants = List.of();
+    private List<String> ended = List.of();
+    private List<Applied.Place> withdrawn = List.of();
+    private List<Applied.Delay> delays = List.of();
+    private List<Happened> happened = List.of();
     private Map<Long, Reply> endedWaits = Map.of();
     private Map<String, String> leaving = Map.of();
     private Map<Name, Long> removed = Map.of();
@@ -47,11 +47,11 @@ public final class Change {
     /** The ACLs for reading that removed nodes had. */
     private Map<Name, String> removedAcls = Map.of();
 
-    private final List<Lock.Ended> endedAndGone = new ArrayList<>();
+    private List<Lock.Ended> endedAndGone = List.of();
     private long reached;
     private Set<String> maybeUnused = Set.of();
     private Set<Long> awaited = Set.of();
-    private final List<Told> told = new ArrayList<>();
+    private List<Told> told = List.of();
     private boolean visible;
     private boolean leavesTree;
     private @Nullable Name chunkOf;
@@ -156,19 +156,16 @@ public final class Change {
     private void add(Event.Type type, @Nullable Name name, @Nullable String session, long token, @Nullable String by) {
         visible = true;
         if (timeMs == 0) {
-            happened.add(new Happened(type, name, session, token, null, null, null));
+            happened = with(happened, new Happened(type, name, session, token, null, null, null));
             return;
         }
         String client = session == null ? "" : leaving.getOrDefault(session, sessions.clientIfKnown(session));
-        happened.add(new Happened(type, name, session, token, by, client.isEmpty() ? null : client, null));
+        happened = with(happened, new Happened(type, name, session, token, by, client.isEmpty() ? null : client, null));
     }
 
     /** Notes the name of a session that this command removes before it takes what the session has. */
     public void leaving(Session session) {
-        if (leaving.isEmpty()) {
-            leaving = new HashMap<>();
-        }
-        leaving.put(session.id(), session.client());
+        leaving = with(leaving, session.id(), session.client());
     }
 
     /** The nodes with events that {@code wanted} selects, in the order of the events. */
@@ -206,7 +203,7 @@ public final class Change {
 
     /** An unused ephemeral node is removed. Clients may still ask how the last holds of its lock ended. */
     void goneWithLock(Lock lock) {
-        endedAndGone.addAll(lock.ended());
+        endedAndGone = withAll(endedAndGone, lock.ended());
     }
 
     List<Lock.Ended> endedAndGone() {
@@ -222,30 +219,25 @@ public final class Change {
         noteRemoved(name, node.instance(), node.instance());
         mayBeUnused(node.owner());
         visible = true;
-        happened.add(new Happened(
-                Event.Type.NODE_DELETED,
-                name,
-                null,
-                0,
-                timeMs == 0 ? null : author,
-                null,
-                node.ledger() == null ? null : node.stat()));
+        happened = with(
+                happened,
+                new Happened(
+                        Event.Type.NODE_DELETED,
+                        name,
+                        null,
+                        0,
+                        timeMs == 0 ? null : author,
+                        null,
+                        node.ledger() == null ? null : node.stat()));
     }
 
     private void noteRemovedAcl(Name name, String readAcl) {
-        if (removedAcls.isEmpty()) {
-            removedAcls = new HashMap<>();
-        }
-        removedAcls.putIfAbsent(name, readAcl);
+        removedAcls = with(removedAcls, name, removedAcls.getOrDefault(name, readAcl));
     }
 
     private void noteRemoved(Name name, long first, long newest) {
-        if (removed.isEmpty()) {
-            removed = new LinkedHashMap<>();
-            newestRemoved = new HashMap<>();
-        }
-        removed.putIfAbsent(name, first);
-        newestRemoved.put(name, newest);
+        removed = with(removed, name, removed.getOrDefault(name, first));
+        newestRemoved = with(newestRemoved, name, newest);
     }
 
     /** The instances of the removed nodes; the first one if several had the same name. */
@@ -255,7 +247,7 @@ public final class Change {
 
     /** {@code place} is the queue entry that the grant ends; its ticket is 0 if the request did not wait. */
     void granted(Grant grant, Lock.Waiting place) {
-        grants.add(grant);
+        grants = with(grants, grant);
         if (place.ticket() != 0) {
             endWait(place.ticket(), new Reply.Granted(grant, -1));
         }
@@ -265,10 +257,7 @@ public final class Change {
     }
 
     private void endWait(long ticket, Reply reply) {
-        if (endedWaits.isEmpty()) {
-            endedWaits = new LinkedHashMap<>();
-        }
-        endedWaits.put(ticket, reply);
+        endedWaits = with(endedWaits, ticket, reply);
     }
 
     private void await(long token) {
@@ -285,7 +274,7 @@ public final class Change {
 
     /** Notifies a session, in addition to the events that its handles ask for. */
     public void tell(String session, SessionEvent.Notice notice) {
-        told.add(new Told(session, notice));
+        told = with(told, new Told(session, notice));
     }
 
     public List<Told> told() {
@@ -294,14 +283,14 @@ public final class Change {
 
     void withdrawn(Applied.Place place) {
         visible = true;
-        withdrawn.add(place);
+        withdrawn = with(withdrawn, place);
         mayBeUnused(place.session());
         endWait(place.ticket(), new Reply.Failed(place.problem()));
     }
 
     void delayed(Applied.Delay delay) {
         visible = true;
-        delays.add(delay);
+        delays = with(delays, delay);
     }
 
     /** Sets the rules of a client's command. */
@@ -348,17 +337,17 @@ public final class Change {
     /** Adds everything in {@code part} to this change. */
     public void adopt(Change part) {
         visible |= part.visible;
-        grants.addAll(part.grants);
-        withdrawn.addAll(part.withdrawn);
-        delays.addAll(part.delays);
-        happened.addAll(part.happened);
+        grants = withAll(grants, part.grants);
+        withdrawn = withAll(withdrawn, part.withdrawn);
+        delays = withAll(delays, part.delays);
+        happened = withAll(happened, part.happened);
         part.endedWaits.forEach(this::endWait);
         part.removed.forEach((name, first) -> noteRemoved(name, first, part.newestRemoved.getOrDefault(name, first)));
         part.removedAcls.forEach(this::noteRemovedAcl);
-        endedAndGone.addAll(part.endedAndGone);
+        endedAndGone = withAll(endedAndGone, part.endedAndGone);
         reached = Math.max(reached, part.reached);
         part.awaited.forEach(this::await);
-        told.addAll(part.told);
+        told = withAll(told, part.told);
         part.maybeUnused.forEach(this::mayBeUnused);
     }
 
@@ -388,7 +377,7 @@ public final class Change {
 
     public void ended(String session) {
         visible = true;
-        ended.add(session);
+        ended = with(ended, session);
     }
 
     /** Notes a session that may have nothing left, if it is an {@link ImplicitSession}. */
@@ -431,15 +420,16 @@ public final class Change {
 
     /** The result. Events show their nodes as they are in {@code state} now, or else with their {@linkplain #lastStats last stat}. */
     public Applied applied(@Nullable Reply reply, State state) {
-        List<Event> events = new ArrayList<>(happened.size());
+        Event[] events = new Event[happened.size()];
         @Nullable Stat[] lastStats = lastStats();
-        for (Happened each : happened) {
+        for (int i = 0; i < events.length; i++) {
+            Happened each = happened.get(i);
             Name name = each.name();
             Node node = name == null ? null : state.namespace().find(name);
-            Stat last = lastStats[events.size()];
-            events.add(new Event(
+            Stat last = lastStats[i];
+            events[i] = new Event(
                     revision,
-                    events.size() + 1,
+                    i + 1,
                     each.type(),
                     name == null ? null : name.path(),
                     last != null || node == null ? last : node.stat(),
@@ -448,7 +438,7 @@ public final class Change {
                     name != null && state.hasStrictAcls() ? readAcl(name, node, state) : null,
                     timeMs,
                     each.by(),
-                    each.client()));
+                    each.client());
         }
         return new Applied(
                 reply,
@@ -459,7 +449,7 @@ public final class Change {
                 List.copyOf(ended),
                 List.copyOf(withdrawn),
                 List.copyOf(delays),
-                List.copyOf(events),
+                List.of(events),
                 Set.of(),
                 0);
     }
@@ -474,5 +464,32 @@ public final class Change {
                 && !principal.equals(ClientCall.ANONYMOUS)
                 && (now != null || removed().containsKey(name));
         return isOfDefault ? NamedAcls.DEFAULT : named;
+    }
+
+    private static <T> List<T> with(List<T> list, T entry) {
+        if (list.isEmpty()) {
+            return List.of(entry);
+        }
+        List<T> longer = list.size() == 1 ? new ArrayList<>(list) : list;
+        longer.add(entry);
+        return longer;
+    }
+
+    private static <T> List<T> withAll(List<T> list, List<T> entries) {
+        List<T> longer = list;
+        for (T entry : entries) {
+            longer = with(longer, entry);
+        }
+        return longer;
+    }
+
+    /** Adds or replaces an entry. The map keeps the order in which its keys were first added. */
+    private static <K, V> Map<K, V> with(Map<K, V> map, K key, V value) {
+        if (map.isEmpty()) {
+            return Map.of(key, value);
+        }
+        Map<K, V> changed = map.size() == 1 ? new LinkedHashMap<>(map) : map;
+        changed.put(key, value);
+        return changed;
     }
 }

@@ -193,7 +193,7 @@ public final class State {
     public @Nullable Reply run(Change change, Supplier<@Nullable Reply> work) {
         boolean hasHistory = history.rules().hasBegun();
         if (hasHistory) {
-            namespace.beginNotes();
+            namespace.beginNotes(history.scope());
         }
         Reply reply = work.get();
         finish(change);
@@ -299,7 +299,7 @@ public final class State {
 
     /** Adds a new node; its parent must exist. {@code made} returns the node for a given instance. */
     public Node create(Name name, LongFunction<Node> made, Change change) {
-        Node parent = namespace.at(Check.present(name.parent(), "the root is never made"));
+        Node parent = namespace.at(Check.present(namespace.parentOf(name), "the root is never made"));
         Node node = made.apply(change.instanceFor(name))
                 .inheriting(
                         rules.inherited(name, parent.acl()),
@@ -361,7 +361,7 @@ public final class State {
         }
         namespace.remove(name);
         change.removed(node);
-        Name above = Check.present(name.parent(), "the root never goes");
+        Name above = Check.present(namespace.parentOf(name), "the root never goes");
         Node parent = namespace.at(above).withChildren(-1, change.revision());
         namespace.put(parent);
         return parent;
@@ -630,7 +630,7 @@ public final class State {
      * only if {@link #whyNoParents} returned null.
      */
     public void createParents(Name name, Change change) {
-        Name above = Check.present(name.parent(), "the root always exists");
+        Name above = Check.present(namespace.parentOf(name), "the root always exists");
         Node parent = namespace.find(above);
         if (parent == null) {
             createParents(above, change);
@@ -642,7 +642,7 @@ public final class State {
 
     /** Creates the missing directories above {@code name}. They are removed with the last lock in them. */
     public void createLockDirectories(Name name, Change change) {
-        Name above = Check.present(name.parent(), "the root always exists");
+        Name above = Check.present(namespace.parentOf(name), "the root always exists");
         if (namespace.find(above) == null) {
             createLockDirectories(above, change);
             create(above, instance -> Node.lockDirectory(above, instance), change);
@@ -681,7 +681,7 @@ public final class State {
     public Problem whyNoLock(Name name, Change change) {
         Name above = name;
         while (above != null && namespace.find(above) == null) {
-            above = above.parent();
+            above = namespace.parentOf(above);
         }
         Node nearest = above == null ? null : namespace.at(above);
         boolean hasRoom = nearest != null
@@ -704,7 +704,7 @@ public final class State {
     /** The same for a caller with its own rule for which nodes can get children. */
     @Nullable
     public Problem whyNoParents(Name name, boolean make, Predicate<Node> takesChildren) {
-        Name above = name.parent();
+        Name above = namespace.parentOf(name);
         if (above == null) {
             return new Problem(
                     ProblemCode.WRONG_CELL, "'" + name + "' is the root of another cell; ask a replica of that cell");
@@ -775,7 +775,7 @@ public final class State {
     /** Runs {@code action}, which must not open or end sessions. If it returns false, all its changes are undone. */
     public boolean attempt(BooleanSupplier action) {
         Counters before = counters();
-        namespace.beginNotes();
+        namespace.beginNotes(_ -> true);
         boolean done = action.getAsBoolean();
         Map<Name, Optional<Node>> changed = namespace.endNotes();
         if (!done) {

@@ -161,7 +161,8 @@ final class IndexedList<T extends IndexedList.Entry> extends AbstractList<T> {
     private static <T extends Entry> long chargeMissing(
             List<T> list, List<T> other, int sign, long extraBytes, OwnerBytes owners) {
         long sum = 0;
-        for (T entry : list) {
+        for (int i = 0; i < list.size(); i++) {
+            T entry = list.get(i);
             if (!entry.equals(find(other, entry.key()))) {
                 long bytes = sign * (entry.heapBytes() + extraBytes);
                 owners.add(entry.owner(), bytes);

@@ -20,16 +20,19 @@ public final class LivingSessions implements Table {
     private long heapBytes;
     private final OwnerBytes charged = new OwnerBytes();
     private int caching;
-    /** Only looked up, never iterated. */
-    private final Map<String, SessionResources> resourcesBySession = new HashMap<>();
+    /** Every call in a session looks it up, and a hash table is faster than the tree. Never iterated. */
+    private final Map<String, Living> byId = new HashMap<>();
     /** The number of sessions by {@link SessionOwner}. Its order has no effect on the state. */
     private final Map<String, Integer> owners = new HashMap<>();
 
     private final EndedSessions ended = new EndedSessions();
 
+    private record Living(Session session, SessionResources resources) {}
+
     @Nullable
     public Session find(String id) {
-        return sessions.get(id);
+        Living living = byId.get(id);
+        return living == null ? null : living.session();
     }
 
     /** The living session that a request to open {@code id} gets: that one, or an {@link ImplicitSession} with the same key. */
@@ -48,8 +51,7 @@ public final class LivingSessions implements Table {
     }
 
     public boolean isAlive(String id) {
-        // Every call in a session asks, and a hash table is faster than the tree.
-        return resourcesBySession.containsKey(id);
+        return byId.containsKey(id);
     }
 
     /** The sessions that have ended and still have something. */
@@ -65,9 +67,9 @@ public final class LivingSessions implements Table {
 
     /** What a session has. If it is neither alive nor {@link #ended}, the sets are empty, and changes to them have no effect. */
     public SessionResources of(String id) {
-        SessionResources resources = resourcesBySession.get(id);
-        if (resources != null) {
-            return resources;
+        Living living = byId.get(id);
+        if (living != null) {
+            return living.resources();
         }
         EndedSessions.Ended over = ended.find(id);
         return over == null ? SessionResources.none() : over.left();
@@ -76,7 +78,7 @@ public final class LivingSessions implements Table {
     /** The client name of a session that is alive or {@link #ended}. */
     public String clientOf(String id) {
         EndedSessions.Ended over = ended.find(id);
-        return Check.present(over == null ? sessions.get(id) : over.session(), "a session that must be alive is not")
+        return Check.present(over == null ? find(id) : over.session(), "a session that must be alive is not")
                 .client();
     }
 
@@ -91,7 +93,7 @@ public final class LivingSessions implements Table {
         sum += hash(session) - (before == null ? 0 : hash(before));
         charge(session, session.heapBytes() - (before == null ? 0 : before.heapBytes()));
         caching += (session.caches() ? 1 : 0) - (before != null && before.caches() ? 1 : 0);
-        resourcesBySession.computeIfAbsent(session.id(), _ -> SessionResources.none());
+        byId.put(session.id(), new Living(session, before == null ? SessionResources.none() : of(session.id())));
         if (before == null) {
             owners.merge(SessionOwner.of(session.id()), 1, Integer::sum);
         }
@@ -111,8 +113,8 @@ public final class LivingSessions implements Table {
             owners.computeIfPresent(SessionOwner.of(id), (_, count) -> count == 1 ? null : count - 1);
         }
         caching -= gone != null && gone.caches() ? 1 : 0;
-        SessionResources had = resourcesBySession.remove(id);
-        return had == null ? SessionResources.none() : had;
+        Living had = byId.remove(id);
+        return had == null ? SessionResources.none() : had.resources();
     }
 
     public Collection<Session> all() {

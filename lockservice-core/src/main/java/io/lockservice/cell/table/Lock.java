@@ -6,7 +6,6 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.check.Check;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -217,21 +216,26 @@ public record Lock(
     }
 
     public Lock withoutHold(Hold hold, InvalidSequencer reason) {
-        List<Ended> known = new ArrayList<>(ended);
-        known.add(new Ended(hold.token(), reason));
-        return new Lock(
-                generation, IndexedList.without(holders, hold.key()), queue, newest(known), delays, firstInstance);
+        List<Ended> known = endedWith(List.of(hold), reason);
+        return new Lock(generation, IndexedList.without(holders, hold.key()), queue, known, delays, firstInstance);
     }
 
     /** Ends all holds at once. */
     public Lock withoutHolds(InvalidSequencer reason) {
-        List<Ended> known = new ArrayList<>(ended);
-        holders.forEach(hold -> known.add(new Ended(hold.token(), reason)));
-        return new Lock(generation, List.of(), queue, newest(known), delays, firstInstance);
+        return new Lock(generation, List.of(), queue, endedWith(holders, reason), delays, firstInstance);
     }
 
-    private static List<Ended> newest(List<Ended> known) {
-        return List.copyOf(known.subList(Math.max(0, known.size() - ENDED_KEPT), known.size()));
+    /** The newest {@link #ENDED_KEPT} ends, after {@code holds} have ended too. */
+    private List<Ended> endedWith(List<Hold> holds, InvalidSequencer reason) {
+        int count = ended.size() + holds.size();
+        Ended[] newest = new Ended[Math.min(count, ENDED_KEPT)];
+        for (int i = 0; i < newest.length; i++) {
+            int index = count - newest.length + i;
+            newest[i] = index < ended.size()
+                    ? ended.get(index)
+                    : new Ended(holds.get(index - ended.size()).token(), reason);
+        }
+        return List.of(newest);
     }
 
     public Lock withDelay(Delay delay) {

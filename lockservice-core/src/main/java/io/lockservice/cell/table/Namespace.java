@@ -4,7 +4,6 @@ import io.lockservice.api.Name;
 import io.lockservice.check.Check;
 import io.lockservice.request.NameRange;
 import io.lockservice.wire.WireException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,12 +65,33 @@ public final class Namespace implements Table {
     private @Nullable Copy copy;
     private NodeObserver observer = NodeObserver.NONE;
 
-    /** The old values of nodes for each attempt that is running, the innermost first. */
-    private final ArrayDeque<Map<Name, Optional<Node>>> undo = new ArrayDeque<>(2);
+    /** The notes that were begun and not ended, the innermost last. */
+    private final List<Notes> undo = new ArrayList<>(2);
+
+    /** The last result of {@link #parentOf}. */
+    private Name lastParent;
+
+    /** The old values of the nodes that have changed, as far as they are {@code wanted}. */
+    private static final class Notes {
+        private final Predicate<Name> wanted;
+        private Map<Name, Optional<Node>> originals = Map.of();
+
+        Notes(Predicate<Name> wanted) {
+            this.wanted = wanted;
+        }
+
+        void changed(Name name, @Nullable Node was) {
+            if (wanted.test(name)) {
+                originals = originals.isEmpty() ? new LinkedHashMap<>() : originals;
+                originals.putIfAbsent(name, Optional.ofNullable(was));
+            }
+        }
+    }
 
     /** A namespace that contains only the root directory. */
     public Namespace(String cell) {
         root = Name.root(cell);
+        lastParent = root;
         put(Node.directory(root, null, 0));
     }
 
@@ -103,6 +124,17 @@ public final class Namespace implements Table {
         return nodes.get(name);
     }
 
+    /** Same as {@link Name#parent}. A command asks for the same parent several times, so this saves copying and hashing its path again. */
+    public @Nullable Name parentOf(Name name) {
+        if (lastParent.isAbove(name)
+                && name.path().indexOf('/', lastParent.path().length() + 1) < 0) {
+            return lastParent;
+        }
+        Name parent = name.parent();
+        lastParent = parent == null ? root : parent;
+        return parent;
+    }
+
     /** The node at {@code name}, which must exist. */
     public Node at(Name name) {
         return Check.present(nodes.get(name), "a node that must exist is missing");
@@ -113,7 +145,7 @@ public final class Namespace implements Table {
      * too deep for a rule. A binary search then finds the nearest that exists or is not so deep.
      */
     public @Nullable Name inheritsFrom(Name name) {
-        Name parent = name.parent();
+        Name parent = parentOf(name);
         Name found = parent == null || nodes.containsKey(parent) ? parent : name.shallowParent();
         if (parent == null || found == null) {
             return null;
@@ -230,15 +262,17 @@ public final class Namespace implements Table {
     }
 
     private void changed(Name name, @Nullable Node before) {
-        unsummed.computeIfAbsent(name, _ -> before == null ? 0 : before.hash());
+        if (!unsummed.containsKey(name)) {
+            unsummed.put(name, before == null ? 0 : before.hash());
+        }
         if (unsummed.size() == MAX_UNSUMMED) {
             sum();
         }
         if (copy != null) {
             copy.changed(name, before);
         }
-        if (!undo.isEmpty()) {
-            undo.forEach(notes -> notes.putIfAbsent(name, Optional.ofNullable(before)));
+        for (int i = 0; i < undo.size(); i++) {
+            undo.get(i).changed(name, before);
         }
     }
 
@@ -266,14 +300,14 @@ public final class Namespace implements Table {
         return totals;
     }
 
-    /** Starts to record the old values of nodes that change, until {@link #endNotes}. */
-    public void beginNotes() {
-        undo.push(new LinkedHashMap<>());
+    /** Starts to record the old values of nodes that change and whose names are {@code wanted}, until {@link #endNotes}. */
+    public void beginNotes(Predicate<Name> wanted) {
+        undo.add(new Notes(wanted));
     }
 
     /** The old values of the nodes that changed since {@link #beginNotes}; empty if there was no node. */
     public Map<Name, Optional<Node>> endNotes() {
-        return Check.present(undo.poll(), "notes that were begun");
+        return undo.removeLast().originals;
     }
 
     /** {@code top} and the names of all nodes below it, children before their parents. */

@@ -170,7 +170,8 @@ public record Node(
         draft.kind = NodeKind.FILE;
         draft.stay = Stay.EPHEMERAL;
         draft.owner = null;
-        draft.setContent(Content.EMPTY);
+        draft.content = Content.EMPTY;
+        draft.checksum = Hash64.fnv1a(Content.EMPTY.bytes());
         draft.contentGeneration = Math.max(1, contentGeneration);
         return draft.toNode();
     }
@@ -205,7 +206,7 @@ public record Node(
 
     /** The same node, to be removed only when a client deletes it. */
     public Node permanent() {
-        return withoutOwner(Stay.PERMANENT);
+        return stay == Stay.PERMANENT && owner == null ? this : withoutOwner(Stay.PERMANENT);
     }
 
     private Node withoutOwner(Stay changed) {
@@ -216,33 +217,66 @@ public record Node(
     }
 
     public Node withContent(Content changed, long revision, Stamp written) {
-        Draft draft = new Draft(this);
-        draft.stamp = written;
-        draft.setContent(changed);
-        draft.contentGeneration++;
-        draft.ledger = ledger == null ? null : ledger.written(revision);
-        draft.modifiedRevision = revision;
-        return draft.toNode();
+        return new Node(
+                name,
+                kind,
+                stay,
+                owner,
+                instance,
+                changed,
+                Hash64.fnv1a(changed.bytes()),
+                contentGeneration + 1,
+                childGeneration,
+                childCount,
+                revision,
+                lock,
+                acl,
+                aclGeneration,
+                creator,
+                written,
+                ledger == null ? null : ledger.written(revision));
     }
 
     /** Adds {@code more} to the number of children; {@code more} may be negative. */
     public Node withChildren(int more, long revision) {
-        Draft draft = new Draft(this);
-        draft.childGeneration++;
-        draft.childCount += more;
-        draft.ledger = ledger == null ? null : ledger.withChild(more > 0, revision);
-        draft.modifiedRevision = revision;
-        return draft.toNode();
+        return with(
+                childGeneration + 1,
+                childCount + more,
+                revision,
+                lock,
+                ledger == null ? null : ledger.withChild(more > 0, revision));
     }
 
     /** Replaces the lock. This counts as a modification of the node only if the lock's generation changed. */
     public Node withLock(Lock changed, long revision) {
-        Draft draft = new Draft(this);
-        draft.lock = changed;
-        if (changed.generation() != lock.generation()) {
-            draft.modifiedRevision = revision;
-        }
-        return draft.toNode();
+        return with(
+                childGeneration,
+                childCount,
+                changed.generation() == lock.generation() ? modifiedRevision : revision,
+                changed,
+                ledger);
+    }
+
+    /** Makes the changes that every lock causes. A {@link Draft} would double their cost. */
+    private Node with(long generation, int children, long revision, Lock newLock, @Nullable Ledger newLedger) {
+        return new Node(
+                name,
+                kind,
+                stay,
+                owner,
+                instance,
+                content,
+                checksum,
+                contentGeneration,
+                generation,
+                children,
+                revision,
+                newLock,
+                acl,
+                aclGeneration,
+                creator,
+                stamp,
+                newLedger);
     }
 
     /** A new node with the ACLs of its parent, its creator and its stamp. */
@@ -479,7 +513,7 @@ public record Node(
         private long checksum;
         private long contentGeneration;
         private long childGeneration;
-        private int childCount;
+        private final int childCount;
         private long modifiedRevision;
         private Lock lock;
         private Acl acl;
@@ -506,11 +540,6 @@ public record Node(
             creator = node.creator;
             stamp = node.stamp;
             ledger = node.ledger;
-        }
-
-        void setContent(Content changed) {
-            content = changed;
-            checksum = Hash64.fnv1a(changed.bytes());
         }
 
         Node toNode() {

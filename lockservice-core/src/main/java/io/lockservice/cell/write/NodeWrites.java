@@ -62,7 +62,7 @@ public final class NodeWrites {
                     && (isForLocks || Feature.CONTENT_STAYS.isIn(change.rules()))
                     && request.content().length() > 0;
             if (stays) {
-                state.keep(Check.present(name.parent(), "a file is in a directory"), change);
+                state.keep(Check.present(state.namespace().parentOf(name), "a file is in a directory"), change);
             }
             return rewritten(stays ? node.permanent() : node, request.content(), change);
         }

@@ -48,11 +48,11 @@ final class Semaphores {
 
     /** The node of the semaphore whose permit or queue would have this name; null if there is no such node. */
     private @Nullable Node semaphoreOf(Name name) {
-        Name parent = name.parent();
+        Name parent = namespace.parentOf(name);
         if (parent == null) {
             return null;
         }
-        Name semaphore = name.leaf().equals(QUEUE) ? parent : parent.leaf().equals(SLOTS) ? parent.parent() : null;
+        Name semaphore = name.hasLeaf(QUEUE) ? parent : parent.hasLeaf(SLOTS) ? parent.parent() : null;
         return semaphore == null ? null : namespace.find(semaphore);
     }
 

@@ -93,6 +93,10 @@ public final class WaitCycle {
      * session, so this search backwards is short even if the lock is crowded. It gives up if it is not.
      */
     private boolean mayBeWaitedFor(String session, Lock lock) {
+        SessionResources resources = state.sessions().of(session);
+        if (resources.held().isEmpty() && resources.waiting().isEmpty()) {
+            return false;
+        }
         Set<String> found = new HashSet<>(Set.of(session));
         ArrayDeque<String> open = new ArrayDeque<>(found);
         int left = MAX_LOOKED_BACK;
