@@ -15,11 +15,11 @@ public final class Hash64 {
      * FNV-1a of {@code bytes} with the standard 64-bit parameters, so that programs in other languages can compute it.
      */
     public static long fnv1a(byte[] bytes) {
-        return fnv1a(bytes, bytes.length);
+        return fnv1a(OFFSET_BASIS, bytes, bytes.length);
     }
 
-    private static long fnv1a(byte[] bytes, int length) {
-        long hash = OFFSET_BASIS;
+    private static long fnv1a(long start, byte[] bytes, int length) {
+        long hash = start;
         for (int i = 0; i < length; i++) {
             hash = (hash ^ (bytes[i] & 0xFF)) * PRIME;
         }
@@ -44,7 +44,13 @@ public final class Hash64 {
     /** Adds what was written, with its length and without copying it. */
     public Hash64 add(WireWriter written) {
         add(written.length());
-        return add(fnv1a(written.buffer(), written.length()));
+        return add(fnv1a(OFFSET_BASIS, written.buffer(), written.length()));
+    }
+
+    /** Same as {@link #add(WireWriter)} for a writer that holds the byte {@code first} and then {@code rest}. */
+    public Hash64 add(byte first, byte[] rest) {
+        add(1L + rest.length);
+        return add(fnv1a((OFFSET_BASIS ^ (first & 0xFF)) * PRIME, rest, rest.length));
     }
 
     /** The hash of everything added so far, which depends on the order. */

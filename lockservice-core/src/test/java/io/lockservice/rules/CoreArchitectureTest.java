@@ -31,6 +31,9 @@ final class CoreArchitectureTest {
     static final ArchRule CHECK_KNOWS_NOTHING = only("check");
 
     @ArchTest
+    static final ArchRule COLLECTIONS_KNOW_NOTHING = only("collect");
+
+    @ArchTest
     static final ArchRule TEXT_KNOWS_NOTHING = only("text");
 
     /** Only the server and lockctl use this package. The other rules keep it out of the replica. */
@@ -104,7 +107,8 @@ final class CoreArchitectureTest {
     static final ArchRule PAXOS_KNOWS_NOTHING_OF_LOCKS = only("paxos", "log", "settings", "wire", "check");
 
     @ArchTest
-    static final ArchRule CELL_KNOWS_NOTHING_OF_PAXOS = only("cell", "api", "request", "text", "wire", "check");
+    static final ArchRule CELL_KNOWS_NOTHING_OF_PAXOS =
+            only("cell", "api", "collect", "request", "text", "wire", "check");
 
     @ArchTest
     static final ArchRule THE_LEADERS_DUTIES_KNOW_NOTHING_OF_PAXOS =
@@ -124,7 +128,8 @@ final class CoreArchitectureTest {
     static final ArchRule DIGEST_KNOWS_NUMBERS_ONLY = only("digest", "log", "check");
 
     @ArchTest
-    static final ArchRule GATEWAY_KNOWS_CALLS_ONLY = only("gateway", "api", "request", "cell.repeat", "share", "check");
+    static final ArchRule GATEWAY_KNOWS_CALLS_ONLY =
+            only("gateway", "api", "collect", "request", "cell.repeat", "share", "check");
 
     @ArchTest
     static final ArchRule REPLICA_JOINS_THEM = only(

@@ -30,7 +30,7 @@ final class PackagesReferenceTest {
                 new Layer("The state machine", "cell"),
                 new Layer("Consensus", "paxos|bootstrap|transfer|digest|log"),
                 new Layer("Requests and replies", "api|request|share|tolerance"),
-                new Layer("Basics of the core", "check|credentials|settings|signal|text|wire"));
+                new Layer("Basics of the core", "check|collect|credentials|settings|signal|text|wire"));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.lockservice.cell.repeat;
 
 import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.table.Table;
+import io.lockservice.check.Check;
 import io.lockservice.wire.Hash64;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ public final class KeyOutcomes implements Table {
 
     private final Consumer<Outcome> forgotten;
     private final Sums all = new Sums();
+    private final DeferredHashes<Kept> hashes = new DeferredHashes<>(this::countHash);
     private long lastOrder;
     private long newestStoredAt;
 
@@ -66,8 +68,8 @@ public final class KeyOutcomes implements Table {
         }
     }
 
-    /** A key with its outcome. Immutable. */
-    public static final class Kept {
+    /** A key with its outcome. What its methods return never changes. */
+    public static final class Kept extends DeferredHashes.Entry {
         private final Scope scope;
         private final String key;
         private final long fingerprint;
@@ -77,8 +79,6 @@ public final class KeyOutcomes implements Table {
         /** Grows with each key of any scope. Not replicated: only the order that it gives is. */
         private final long order;
 
-        private final long hash;
-
         private Kept(Scope scope, String key, long fingerprint, long storedAt, Outcome outcome, long order) {
             this.scope = scope;
             this.key = key;
@@ -86,7 +86,6 @@ public final class KeyOutcomes implements Table {
             this.storedAt = storedAt;
             this.outcome = outcome;
             this.order = order;
-            this.hash = hashWith(outcome.hash());
         }
 
         public Scope scope() {
@@ -111,9 +110,12 @@ public final class KeyOutcomes implements Table {
             return outcome;
         }
 
-        /** The part of the hash that depends on the wording of a refusal. */
-        private long wording() {
-            return outcome.hash() == outcome.meaning() ? 0 : hash - hashWith(outcome.meaning());
+        private long hash() {
+            return hashWith(outcome.hash());
+        }
+
+        private boolean isLarge() {
+            return outcome.heapBytes() > Outcome.LARGE_BYTES;
         }
 
         private int heapBytes() {
@@ -134,22 +136,24 @@ public final class KeyOutcomes implements Table {
         private long heapBytes;
         private long largeBytes;
 
-        static Sums of(Kept kept) {
-            Sums one = new Sums();
-            one.count = 1;
-            one.hash = kept.hash;
-            one.wording = kept.wording();
-            one.heapBytes = kept.heapBytes();
-            one.largeBytes = kept.outcome.heapBytes() > Outcome.LARGE_BYTES ? one.heapBytes : 0;
-            return one;
+        void addSize(Kept kept, int sign) {
+            long bytes = (long) sign * kept.heapBytes();
+            count += sign;
+            heapBytes += bytes;
+            largeBytes += kept.isLarge() ? bytes : 0;
         }
 
-        void add(Sums other, int sign) {
-            count += sign * other.count;
-            hash += sign * other.hash;
-            wording += sign * other.wording;
-            heapBytes += sign * other.heapBytes;
-            largeBytes += sign * other.largeBytes;
+        void addHash(long ofKey, long ofWording) {
+            hash += ofKey;
+            wording += ofWording;
+        }
+
+        void subtract(Sums other) {
+            count -= other.count;
+            hash -= other.hash;
+            wording -= other.wording;
+            heapBytes -= other.heapBytes;
+            largeBytes -= other.largeBytes;
         }
     }
 
@@ -210,7 +214,8 @@ public final class KeyOutcomes implements Table {
         if (outcome instanceof Outcome.Open) {
             table.addOpen(kept);
         }
-        count(table, Sums.of(kept), 1);
+        countSize(table, kept, 1);
+        hashes.add(kept, kept.isLarge());
         newestStoredAt = Math.max(newestStoredAt, storedAt);
     }
 
@@ -233,10 +238,13 @@ public final class KeyOutcomes implements Table {
 
     /** Forgets the keys of a session that ended. It may have millions, so this does not visit each. */
     public void forgetSession(String session) {
+        hashes.finish();
         OfScope table = tables.remove(new Scope(true, session));
         if (table != null) {
             table.open.forEach(kept -> forgotten.accept(kept.outcome));
-            count(table, table.own, -1);
+            all.subtract(table.own);
+            table.owner.subtract(table.own);
+            removeOwnerIfUnused(table);
         }
     }
 
@@ -254,17 +262,32 @@ public final class KeyOutcomes implements Table {
     }
 
     private void forget(OfScope table, Kept kept) {
-        count(table, Sums.of(kept), -1);
+        countSize(table, kept, -1);
+        hashes.remove(kept);
         if (kept.outcome instanceof Outcome.Open) {
             table.open.remove(kept);
             forgotten.accept(kept.outcome);
         }
     }
 
-    private void count(OfScope table, Sums keys, int sign) {
-        all.add(keys, sign);
-        table.owner.add(keys, sign);
-        table.own.add(keys, sign);
+    private void countHash(Kept kept, int sign) {
+        OfScope table = Check.present(tables.get(kept.scope), "a key has the table of its scope");
+        long hash = kept.hash();
+        long meaning = kept.outcome.meaning();
+        long wording = meaning == kept.outcome.hash() ? 0 : hash - kept.hashWith(meaning);
+        all.addHash(sign * hash, sign * wording);
+        table.owner.addHash(sign * hash, sign * wording);
+        table.own.addHash(sign * hash, sign * wording);
+    }
+
+    private void countSize(OfScope table, Kept kept, int sign) {
+        all.addSize(kept, sign);
+        table.owner.addSize(kept, sign);
+        table.own.addSize(kept, sign);
+        removeOwnerIfUnused(table);
+    }
+
+    private void removeOwnerIfUnused(OfScope table) {
         if (table.owner.count == 0) {
             owners.remove(table.scope.owner());
         }
@@ -291,6 +314,7 @@ public final class KeyOutcomes implements Table {
 
     @Override
     public long sum() {
+        hashes.finish();
         return all.hash + new Hash64().add(newestStoredAt()).value();
     }
 
@@ -319,6 +343,7 @@ public final class KeyOutcomes implements Table {
 
     /** The part of {@link #sum} that depends on the wording of refusals. */
     public long wording() {
+        hashes.finish();
         return all.wording;
     }
 
@@ -327,7 +352,7 @@ public final class KeyOutcomes implements Table {
         long recomputed = new Hash64().add(newestStoredAt()).value();
         for (OfScope table : tables.values()) {
             for (Kept kept : table.byKey.values()) {
-                recomputed += kept.hash;
+                recomputed += kept.hash();
             }
         }
         return recomputed;
@@ -369,6 +394,6 @@ public final class KeyOutcomes implements Table {
 
     /** What a key adds to {@link #sum}. See {@link Kept} for the arguments. */
     public static long hash(Scope scope, String key, long fingerprint, long storedAt, Outcome outcome) {
-        return new Kept(scope, key, fingerprint, storedAt, outcome, 0).hash;
+        return new Kept(scope, key, fingerprint, storedAt, outcome, 0).hash();
     }
 }

@@ -2,14 +2,14 @@ package io.lockservice.cell.repeat;
 
 import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
+import io.lockservice.collect.AscendingMap;
 import io.lockservice.wire.Hash64;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +23,6 @@ public final class RequestOutcomes implements Table {
     private final TreeMap<Integer, OfReplica> tables = new TreeMap<>();
     private final Predicate<Outcome> undecided;
     private final Consumer<Outcome> forgotten;
-    private long sum;
-    private long wording;
     private long heapBytes;
 
     /** Outcomes of calls below {@code knownFrom} are forgotten, except those set aside in {@code waiting}. */
@@ -32,8 +30,8 @@ public final class RequestOutcomes implements Table {
         private final int replicaId;
         private final long incarnation;
         private long knownFrom;
-        private final TreeMap<Long, Outcome> outcomes = new TreeMap<>();
-        private final TreeMap<Long, Outcome> waiting = new TreeMap<>();
+        private final AscendingMap<Outcome> outcomes = new AscendingMap<>();
+        private final AscendingMap<Outcome> waiting = new AscendingMap<>();
 
         OfReplica(int replicaId, long incarnation, long knownFrom) {
             this.replicaId = replicaId;
@@ -84,8 +82,8 @@ public final class RequestOutcomes implements Table {
         OfReplica table = tables.get(requestId.replicaId());
         if (table == null || table.incarnation < requestId.incarnation()) {
             if (table != null) {
-                forget(table, table.outcomes);
-                forget(table, table.waiting);
+                table.outcomes.forEach((_, outcome) -> forget(outcome));
+                table.waiting.forEach((_, outcome) -> forget(outcome));
             }
             table = new OfReplica(requestId.replicaId(), requestId.incarnation(), 0);
             tables.put(requestId.replicaId(), table);
@@ -97,97 +95,98 @@ public final class RequestOutcomes implements Table {
     public void put(RequestId requestId, Outcome outcome) {
         OfReplica table = tableOf(requestId);
         table.outcomes.put(requestId.callId(), outcome);
-        count(table.replicaId, requestId.callId(), outcome, 1);
+        heapBytes += heapBytes(outcome);
         table.knownFrom = Math.max(table.knownFrom, requestId.answeredBelow());
-        forgetBelow(table.knownFrom, table, table.outcomes);
-        forgetBelow(requestId.answeredBelow(), table, table.waiting);
+        forgetBelow(table.knownFrom, table.outcomes);
+        forgetBelow(requestId.answeredBelow(), table.waiting);
         while (table.outcomes.size() > KEPT) {
-            Map.Entry<Long, Outcome> oldest = table.outcomes.pollFirstEntry();
-            table.knownFrom = Math.max(table.knownFrom, oldest.getKey() + 1);
-            setAside(table, oldest);
+            long oldest = table.outcomes.firstKey();
+            table.knownFrom = Math.max(table.knownFrom, oldest + 1);
+            setAside(table.waiting, oldest, remove(table.outcomes, oldest));
         }
     }
 
-    private void setAside(OfReplica table, Map.Entry<Long, Outcome> old) {
-        NavigableMap<Long, Outcome> waiting = table.waiting;
-        if (!undecided.test(old.getValue())) {
-            forget(table, old.getKey(), old.getValue());
+    private void setAside(AscendingMap<Outcome> waiting, long callId, Outcome outcome) {
+        if (!undecided.test(outcome)) {
+            forget(outcome);
             return;
         }
-        waiting.put(old.getKey(), old.getValue());
+        waiting.put(callId, outcome);
         if (waiting.size() > KEPT) {
-            NavigableMap<Long, Outcome> decided = new TreeMap<>(waiting);
-            decided.values().removeIf(undecided);
-            decided.keySet().forEach(waiting::remove);
-            forget(table, decided);
+            List<Long> decided = new ArrayList<>();
+            waiting.forEach((id, each) -> {
+                if (!undecided.test(each)) {
+                    decided.add(id);
+                }
+            });
+            decided.forEach(id -> forget(remove(waiting, id)));
             if (waiting.size() > KEPT) {
-                forget(table, waiting.headMap(waiting.firstKey(), true));
+                forget(remove(waiting, waiting.firstKey()));
             }
         }
     }
 
-    private void forget(OfReplica table, NavigableMap<Long, Outcome> outcomes) {
-        outcomes.forEach((callId, outcome) -> forget(table, callId, outcome));
-        outcomes.clear();
-    }
-
     /** Usually forgets one outcome with each call. */
-    private void forgetBelow(long callId, OfReplica table, NavigableMap<Long, Outcome> outcomes) {
+    private void forgetBelow(long callId, AscendingMap<Outcome> outcomes) {
         while (!outcomes.isEmpty() && outcomes.firstKey() < callId) {
-            Map.Entry<Long, Outcome> oldest = outcomes.pollFirstEntry();
-            forget(table, oldest.getKey(), oldest.getValue());
+            forget(remove(outcomes, outcomes.firstKey()));
         }
     }
 
-    private void forget(OfReplica table, long callId, Outcome outcome) {
-        count(table.replicaId, callId, outcome, -1);
+    private static Outcome remove(AscendingMap<Outcome> outcomes, long callId) {
+        return Check.present(outcomes.remove(callId), "the call has an outcome");
+    }
+
+    private void forget(Outcome outcome) {
+        heapBytes -= heapBytes(outcome);
         forgotten.accept(outcome);
-    }
-
-    private void count(int replicaId, long callId, Outcome outcome, int sign) {
-        long hash = hash(replicaId, callId, outcome.hash());
-        sum += sign * hash;
-        heapBytes += sign * heapBytes(outcome);
-        if (outcome.hash() != outcome.meaning()) {
-            wording += sign * (hash - hash(replicaId, callId, outcome.meaning()));
-        }
     }
 
     private static long heapBytes(Outcome outcome) {
         return 64L + outcome.heapBytes();
     }
 
-    /** The heap of the outcomes that are forgotten when a call with this request id is executed, in bytes. Visits each of them. */
+    /** The heap of the outcomes that are forgotten when a call with this request id is executed, in bytes. Visits all outcomes of the replica. */
     public long bytesFreedBy(RequestId requestId) {
         OfReplica table = tables.get(requestId.replicaId());
         if (table == null || table.incarnation > requestId.incarnation()) {
             return 0;
         }
         long below = table.incarnation < requestId.incarnation() ? Long.MAX_VALUE : requestId.answeredBelow();
-        return table.outcomes.headMap(below).values().stream()
-                .mapToLong(RequestOutcomes::heapBytes)
-                .sum();
+        return total(table.outcomes, (callId, outcome) -> callId < below ? heapBytes(outcome) : 0);
     }
 
-    /** The heap of the {@linkplain Outcome#LARGE_BYTES large} outcomes of the same replica that stay then. Visits all that stay. */
+    /** The heap of the {@linkplain Outcome#LARGE_BYTES large} outcomes of the same replica that stay then. Visits all of its outcomes. */
     public long largeBytesLeftBy(RequestId requestId) {
         OfReplica table = tables.get(requestId.replicaId());
         if (table == null || table.incarnation != requestId.incarnation()) {
             return 0;
         }
-        return table.outcomes.tailMap(requestId.answeredBelow()).values().stream()
-                .mapToLong(Outcome::heapBytes)
-                .filter(bytes -> bytes > Outcome.LARGE_BYTES)
-                .sum();
+        return total(
+                table.outcomes,
+                (callId, outcome) -> callId >= requestId.answeredBelow() && outcome.heapBytes() > Outcome.LARGE_BYTES
+                        ? outcome.heapBytes()
+                        : 0);
+    }
+
+    private interface Term {
+        long of(long callId, Outcome outcome);
+    }
+
+    private static long total(AscendingMap<Outcome> outcomes, Term term) {
+        long[] total = {0};
+        outcomes.forEach((callId, outcome) -> total[0] += term.of(callId, outcome));
+        return total[0];
     }
 
     private static long hash(int replicaId, long callId, long outcome) {
         return new Hash64().add(replicaId).add(callId).add(outcome).value();
     }
 
+    /** Visits all outcomes. Their number is limited, and most are forgotten before a digest is needed. */
     @Override
     public long sum() {
-        return sum + tablesSum();
+        return tablesSum() + sumOf(Outcome::hash);
     }
 
     @Override
@@ -197,16 +196,21 @@ public final class RequestOutcomes implements Table {
 
     /** The part of {@link #sum} that depends on the wording of refusals. */
     public long wording() {
-        return wording;
+        return sumOf(Outcome::hash) - sumOf(Outcome::meaning);
     }
 
     @Override
     public long recomputedSum() {
-        long recomputed = tablesSum();
-        for (Entry each : entries()) {
-            recomputed += hash(each.replicaId(), each.callId(), each.outcome().hash());
+        return sum();
+    }
+
+    private long sumOf(ToLongFunction<Outcome> hashOf) {
+        long sum = 0;
+        for (OfReplica table : tables.values()) {
+            Term term = (callId, outcome) -> hash(table.replicaId, callId, hashOf.applyAsLong(outcome));
+            sum += total(table.outcomes, term) + total(table.waiting, term);
         }
-        return recomputed;
+        return sum;
     }
 
     private long tablesSum() {
@@ -254,6 +258,6 @@ public final class RequestOutcomes implements Table {
     public void restore(Entry entry) {
         OfReplica table = Check.present(tables.get(entry.replicaId()), "an outcome comes after its replica");
         (entry.isWaiting() ? table.waiting : table.outcomes).put(entry.callId(), entry.outcome());
-        count(entry.replicaId(), entry.callId(), entry.outcome(), 1);
+        heapBytes += heapBytes(entry.outcome());
     }
 }

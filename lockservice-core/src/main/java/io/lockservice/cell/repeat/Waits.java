@@ -5,16 +5,17 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.codec.ReplyCodec;
 import io.lockservice.cell.table.ObjectSizes;
 import io.lockservice.cell.table.Table;
+import io.lockservice.collect.AscendingMap;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.WireWriter;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The waits for locks that outcomes refer to, by ticket. A wait is removed with the last outcome that refers to it. */
 public final class Waits implements Table {
-    private final TreeMap<Long, Wait> waits = new TreeMap<>();
+    private final AscendingMap<Stored> waits = new AscendingMap<>();
+    private final DeferredHashes<Stored> hashes = new DeferredHashes<>(this::countHash);
     private final WireWriter encoded = new WireWriter();
     private long sum;
     private long wording;
@@ -34,14 +35,27 @@ public final class Waits implements Table {
             int references,
             @Nullable Reply ended) {}
 
+    private static final class Stored extends DeferredHashes.Entry {
+        private final long ticket;
+        private final Wait wait;
+        private final long heapBytes;
+
+        Stored(long ticket, Wait wait, long heapBytes) {
+            this.ticket = ticket;
+            this.wait = wait;
+            this.heapBytes = heapBytes;
+        }
+    }
+
     /** The wait with this ticket, or null if no outcome refers to it. */
     public @Nullable Wait find(long ticket) {
-        return waits.get(ticket);
+        Stored stored = waits.get(ticket);
+        return stored == null ? null : stored.wait;
     }
 
     /** Adds a reference to a wait that has not ended. */
     public void refer(long ticket, Name name, String session) {
-        Wait wait = waits.get(ticket);
+        Wait wait = find(ticket);
         put(
                 ticket,
                 wait == null
@@ -51,7 +65,7 @@ public final class Waits implements Table {
 
     /** Ends a wait with {@code reply}. Does nothing if no outcome refers to the wait. */
     public void end(long ticket, Reply reply) {
-        Wait wait = waits.get(ticket);
+        Wait wait = find(ticket);
         if (wait != null) {
             put(ticket, new Wait(wait.name(), wait.session(), wait.references(), reply));
         }
@@ -59,34 +73,44 @@ public final class Waits implements Table {
 
     /** Removes a reference to a wait. */
     public void release(long ticket) {
-        Wait wait = waits.get(ticket);
+        Wait wait = find(ticket);
         if (wait != null && wait.references() > 1) {
             put(ticket, new Wait(wait.name(), wait.session(), wait.references() - 1, wait.ended()));
-        } else if (wait != null) {
-            waits.remove(ticket);
-            sum -= hash(ticket, wait);
-            heapBytes -= heapBytes(wait);
-            wording -= wording(ticket, wait);
+        } else {
+            subtract(waits.remove(ticket));
         }
     }
 
     /** Adds or replaces a wait. Also restores what {@link #entries} returned. */
     public void put(long ticket, Wait wait) {
-        Wait before = waits.put(ticket, wait);
-        heapBytes += heapBytes(wait) - (before == null ? 0 : heapBytes(before));
-        sum += hash(ticket, wait) - (before == null ? 0 : hash(ticket, before));
-        wording += wording(ticket, wait) - (before == null ? 0 : wording(ticket, before));
+        Stored stored = new Stored(ticket, wait, heapBytes(wait));
+        subtract(waits.put(ticket, stored));
+        heapBytes += stored.heapBytes;
+        hashes.add(stored, stored.heapBytes > Outcome.LARGE_BYTES);
+    }
+
+    private void subtract(@Nullable Stored removed) {
+        if (removed != null) {
+            heapBytes -= removed.heapBytes;
+            hashes.remove(removed);
+        }
+    }
+
+    private void countHash(Stored stored, int sign) {
+        sum += sign * hash(stored.ticket, stored.wait);
+        wording += sign * wording(stored.ticket, stored.wait);
     }
 
     /** All waits, ordered by ticket. */
     public List<Map.Entry<Long, Wait>> entries() {
-        return waits.entrySet().stream()
-                .map(each -> Map.entry(each.getKey(), each.getValue()))
+        return waits.values().stream()
+                .map(each -> Map.entry(each.ticket, each.wait))
                 .toList();
     }
 
     @Override
     public long sum() {
+        hashes.finish();
         return sum;
     }
 
@@ -97,13 +121,14 @@ public final class Waits implements Table {
 
     /** The part of {@link #sum} that depends on the wording of refusals. */
     public long wording() {
+        hashes.finish();
         return wording;
     }
 
     @Override
     public long recomputedSum() {
         long recomputed = 0;
-        for (Map.Entry<Long, Wait> each : waits.entrySet()) {
+        for (Map.Entry<Long, Wait> each : entries()) {
             recomputed += hash(each.getKey(), each.getValue());
         }
         return recomputed;

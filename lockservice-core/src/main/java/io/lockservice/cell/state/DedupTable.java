@@ -30,7 +30,7 @@ public final class DedupTable {
     private final Waits waits = new Waits();
     private final WireWriter scratch = new WireWriter();
 
-    /** The latest one. A call with an idempotency key stores the same outcome twice, and to hash it takes time. */
+    /** The latest one. A call with an idempotency key stores it under both its key and its request id, and encodes it only once. */
     private Outcome.@Nullable Final latest;
 
     private @Nullable Reply latestReply;

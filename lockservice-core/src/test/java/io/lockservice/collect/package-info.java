@@ -1,0 +1,5 @@
+/** Tests of the collections. */
+@NullMarked
+package io.lockservice.collect;
+
+import org.jspecify.annotations.NullMarked;
