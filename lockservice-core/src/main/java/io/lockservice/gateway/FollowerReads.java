@@ -48,8 +48,11 @@ final class FollowerReads<T> {
     }
 
     void remove(T read) {
-        questions.remove(read);
-        slots.remove(read);
+        // This runs for every call, and the first identity hash of an object is slow.
+        if (!questions.isEmpty() || !slots.isEmpty()) {
+            questions.remove(read);
+            slots.remove(read);
+        }
     }
 
     /** The time until the next question; {@link Long#MAX_VALUE} if no read needs one. */

@@ -5,16 +5,11 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.api.codec.CallLengths;
+import io.lockservice.api.codec.MeasuredCall;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.repeat.RequestOutcomes;
+import io.lockservice.collect.AscendingMap;
 import io.lockservice.request.Footprint;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -58,8 +53,8 @@ public final class Gateway {
      */
     static final int NEW_SESSIONS_IN_FLIGHT = 128;
 
-    private static final class OpenCall implements Comparable<OpenCall> {
-        final long callId;
+    private static final class OpenCall extends DueCalls.Call {
+        final MeasuredCall measured;
         final ClientCall call;
         final OpenCallLimiter.Place limiterPermit;
         final long waitEndsAtNanos;
@@ -83,8 +78,8 @@ public final class Gateway {
         /** The term ({@link Leadership#sequence}) of the leader that this call was last sent to. */
         long sentToTermSequence;
 
-        long dueAtNanos;
         long retryDelayNanos = FIRST_RETRY_DELAY_NANOS;
+        boolean isClosed;
         boolean everSent;
 
         /**
@@ -119,8 +114,9 @@ public final class Gateway {
         boolean isAmongLarge;
 
         OpenCall(long callId, OpenCallLimiter.Place place, long waitEndsAtNanos, long deadlineNanos) {
-            this.callId = callId;
-            this.call = place.call();
+            super(callId);
+            this.measured = place.call();
+            this.call = measured.call();
             this.limiterPermit = place;
             this.waitEndsAtNanos = waitEndsAtNanos;
             this.deadlineNanos = deadlineNanos;
@@ -134,13 +130,6 @@ public final class Gateway {
             if (turn != null) {
                 turn.leave();
             }
-        }
-
-        @Override
-        public int compareTo(OpenCall other) {
-            return dueAtNanos == other.dueAtNanos
-                    ? Long.compare(callId, other.callId)
-                    : Long.signum(dueAtNanos - other.dueAtNanos);
         }
     }
 
@@ -161,17 +150,18 @@ public final class Gateway {
     private final GatewayHost host;
     private final OwnState own;
     private final FollowerReads<OpenCall> followerReads = new FollowerReads<>();
-    private final CallLengths callLengths = new CallLengths();
+
     /** The open calls by call id, in the order of their arrival. */
-    private final Map<Long, OpenCall> openCalls = new LinkedHashMap<>();
+    private final AscendingMap<OpenCall> openCalls = new AscendingMap<>();
 
-    /** Open calls by their number in the {@link RequestId}. */
-    private final Map<Long, OpenCall> callsByNumber = new HashMap<>();
+    /** The open writes by their number in the {@link RequestId}. */
+    private final AscendingMap<OpenCall> writesByNumber = new AscendingMap<>();
 
-    private final TreeMap<Long, OpenCall> openWritesByNumber = new TreeMap<>();
+    /** The other open calls by their number. */
+    private final AscendingMap<OpenCall> othersByNumber = new AscendingMap<>();
 
     /** Open calls by the time at which {@link #processDueCalls} sends them again or ends them. */
-    private final TreeSet<OpenCall> callsByDueTime = new TreeSet<>();
+    private final DueCalls<OpenCall> callsByDueTime = new DueCalls<>();
 
     private long lastCallNumber;
     private long writeCount;
@@ -237,7 +227,6 @@ public final class Gateway {
      * @param staysHere whether this is a read that this replica will try to answer from its own state
      * @param orderingKey writes with equal keys go to the leader in the order of their arrival
      */
-    @SuppressWarnings("ReferenceEquality") // An unchanged request is the same object.
     private void accept(
             long callId,
             ClientCall clientCall,
@@ -247,9 +236,7 @@ public final class Gateway {
             long sinceNanos,
             long nowNanos) {
         Request request = clientCall.request();
-        long bytes = callLengths.of(clientCall);
-        Footprint footprint = Footprint.of(request);
-        OpenCallLimiter.Place place = admission.admit(clientCall, footprint.onlyFrees(), bytes);
+        OpenCallLimiter.Place place = admission.admit(MeasuredCall.of(clientCall));
         if (place == null) {
             refuseAsOverloaded(
                     callId,
@@ -258,9 +245,10 @@ public final class Gateway {
         }
         // Under load, the limiter replaces a long-polling keep-alive with a copy that is answered immediately. The wait
         // time of the original request then no longer applies.
-        long waitMs = place.call().request() == request && !footprint.isTransaction()
-                ? footprint.operations().getFirst().waitMs()
-                : 0;
+        Footprint footprint = place.call().footprint();
+        long waitMs = footprint.isTransaction()
+                ? 0
+                : footprint.operations().getFirst().waitMs();
         long waitEndsAtNanos = sinceNanos + waitMs * 1_000_000;
         OpenCall call = new OpenCall(callId, place, waitEndsAtNanos, waitEndsAtNanos + timeoutMs * 1_000_000);
         if (hasTimedOut(call, nowNanos)) {
@@ -273,7 +261,7 @@ public final class Gateway {
         checkForNewLeader();
         call.staysHere = staysHere;
         openCalls.put(call.callId, call);
-        call.turn = largeWrites.addIfLarge(place.count().tenant(), orderingKey, request, bytes, call);
+        call.turn = largeWrites.addIfLarge(place.count().tenant(), orderingKey, request, call.measured.bytes(), call);
         call.isAmongLarge = call.turn != null;
         if (call.turn == null && request instanceof Request.OpenSession) {
             call.turn = newSessions.add(place.count().tenant(), call);
@@ -310,25 +298,25 @@ public final class Gateway {
     }
 
     private void assignNumber(OpenCall call, long number) {
-        callsByNumber.remove(call.number);
-        openWritesByNumber.remove(call.number);
+        byNumber(call).remove(call.number);
         lastCallNumber = number;
         call.incarnation = incarnation;
         call.number = number;
         call.retryPostponementsLeft = 0;
-        callsByNumber.put(number, call);
-        if (call.call.request() instanceof Request.Write) {
-            openWritesByNumber.put(number, call);
-            call.writeCountAtLastSend = writeCount;
-        }
+        call.writeCountAtLastSend = writeCount;
+        byNumber(call).put(number, call);
+    }
+
+    private AscendingMap<OpenCall> byNumber(OpenCall call) {
+        return call.call.request() instanceof Request.Write ? writesByNumber : othersByNumber;
     }
 
     /** Resends the oldest unanswered write each time that more than {@link #RESEND_AFTER_WRITES} newer writes have followed it. */
     private void resendOldestWrite(long nowNanos) {
-        Map.Entry<Long, OpenCall> oldest = openWritesByNumber.firstEntry();
-        if (oldest != null && writeCount - oldest.getValue().writeCountAtLastSend > RESEND_AFTER_WRITES) {
-            oldest.getValue().writeCountAtLastSend = writeCount;
-            sendToLeader(oldest.getValue(), nowNanos);
+        OpenCall oldest = writesByNumber.firstValue();
+        if (oldest != null && writeCount - oldest.writeCountAtLastSend > RESEND_AFTER_WRITES) {
+            oldest.writeCountAtLastSend = writeCount;
+            sendToLeader(oldest, nowNanos);
         }
     }
 
@@ -368,10 +356,10 @@ public final class Gateway {
                 ? keepAliveWaitNanos + MAX_RETRY_DELAY_NANOS
                 : Math.min(keepAliveWaitNanos + call.retryDelayNanos, MAX_RETRY_DELAY_NANOS);
         scheduleRetry(call, retryDelayNanos, nowNanos);
-        long answeredBelow = openWritesByNumber.isEmpty() ? lastCallNumber + 1 : openWritesByNumber.firstKey();
+        long answeredBelow = writesByNumber.isEmpty() ? lastCallNumber + 1 : writesByNumber.firstKey();
         RequestId requestId = new RequestId(self, call.incarnation, call.number, answeredBelow);
         if (leader == self) {
-            host.handleHere(requestId, call.call, waitLeftMs);
+            host.handleHere(requestId, call.measured, waitLeftMs);
             return;
         }
         Problem notSent = host.forward(leader, leaderTermSequence, requestId, call.call, waitLeftMs);
@@ -407,7 +395,7 @@ public final class Gateway {
     }
 
     private void readHere(OpenCall read, long sinceNanos) {
-        if (!read.staysHere || !openCalls.containsKey(read.callId)) {
+        if (!read.staysHere || read.isClosed) {
             return;
         }
         Reply reply = own.read(read.call);
@@ -444,10 +432,8 @@ public final class Gateway {
     }
 
     private void schedule(OpenCall call, long dueAtNanos) {
-        if (openCalls.containsKey(call.callId)) {
-            callsByDueTime.remove(call);
-            call.dueAtNanos = dueAtNanos;
-            callsByDueTime.add(call);
+        if (!call.isClosed) {
+            callsByDueTime.schedule(call, dueAtNanos);
         }
     }
 
@@ -481,7 +467,8 @@ public final class Gateway {
     }
 
     private @Nullable OpenCall findOpenCall(long callIncarnation, long number) {
-        OpenCall call = callsByNumber.get(number);
+        OpenCall write = writesByNumber.get(number);
+        OpenCall call = write == null ? othersByNumber.get(number) : write;
         return call == null || call.incarnation != callIncarnation ? null : call;
     }
 
@@ -559,8 +546,8 @@ public final class Gateway {
     private @Nullable OpenCall closeCall(long callId) {
         OpenCall closed = openCalls.remove(callId);
         if (closed != null) {
-            openWritesByNumber.remove(closed.number);
-            callsByNumber.remove(closed.number);
+            closed.isClosed = true;
+            byNumber(closed).remove(closed.number);
             callsByDueTime.remove(closed);
             followerReads.remove(closed);
             closed.limiterPermit.giveBack();
@@ -647,7 +634,7 @@ public final class Gateway {
      */
     private void sendAllToNewLeader(long nowNanos) {
         boolean hasManyKeepAlives = admission.keepAlives().used() > MAX_DUE_CALLS_PER_STEP;
-        for (OpenCall call : List.copyOf(openCalls.values())) {
+        for (OpenCall call : openCalls.values()) {
             if (hasManyKeepAlives && isKeepAlive(call) && call.sentToLeaderId == 0) {
                 schedule(call, nowNanos);
             } else {
@@ -658,7 +645,7 @@ public final class Gateway {
 
     /** Returns the time until the next call must be sent again or times out; {@link Long#MAX_VALUE} if no call is open. */
     public long nanosUntilDue(long nowNanos) {
-        return callsByDueTime.isEmpty() ? Long.MAX_VALUE : callsByDueTime.first().dueAtNanos - nowNanos;
+        return callsByDueTime.nanosUntilDue(nowNanos);
     }
 
     /**
@@ -672,10 +659,7 @@ public final class Gateway {
      * </ul>
      */
     private void sendIfUnsent(OpenCall call, long nowNanos) {
-        if (call.sentToLeaderId == 0
-                && !call.waitsForTurn()
-                && openCalls.containsKey(call.callId)
-                && !hasTimedOut(call, nowNanos)) {
+        if (call.sentToLeaderId == 0 && !call.waitsForTurn() && !call.isClosed && !hasTimedOut(call, nowNanos)) {
             sendToLeader(call, nowNanos);
         }
     }

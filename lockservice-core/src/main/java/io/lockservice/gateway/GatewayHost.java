@@ -3,6 +3,7 @@ package io.lockservice.gateway;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Problem;
 import io.lockservice.api.Reply;
+import io.lockservice.api.codec.MeasuredCall;
 import io.lockservice.cell.repeat.RequestId;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ public interface GatewayHost {
     long leaderSequence();
 
     /** Passes a call to this replica's own leader duties. */
-    void handleHere(RequestId requestId, ClientCall call, long waitLeftMs);
+    void handleHere(RequestId requestId, MeasuredCall call, long waitLeftMs);
 
     /**
      * Sends a call to the leader. Only the term {@code sequence} of that leader may execute it.

@@ -2,6 +2,7 @@ package io.lockservice.gateway;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
+import io.lockservice.api.codec.MeasuredCall;
 import io.lockservice.share.FairLimiter;
 import io.lockservice.share.Tenant;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ public final class OpenCallLimiter {
      *
      * @param call the call as it goes to the leader
      */
-    record Place(ClientCall call, FairLimiter.Part count, FairLimiter.Part size) {
+    record Place(MeasuredCall call, FairLimiter.Part count, FairLimiter.Part size) {
         void giveBack() {
             count.giveAll();
             size.giveAll();
@@ -50,9 +51,10 @@ public final class OpenCallLimiter {
         return keepAlives;
     }
 
-    /** Takes a place for a call of {@code callBytes}. Returns null if its tenant may have no more. */
+    /** Takes a place for a call. Returns null if its tenant may have no more. */
     @Nullable
-    Place admit(ClientCall call, boolean givesBack, long callBytes) {
+    Place admit(MeasuredCall measured) {
+        ClientCall call = measured.call();
         Tenant tenant = Tenant.of(call);
         FairLimiter.Part size = bytes.part(tenant);
         if (call.request() instanceof Request.KeepAlive keepAlive) {
@@ -60,12 +62,14 @@ public final class OpenCallLimiter {
             if (!count.take(1, true)) {
                 return null;
             }
-            return new Place(count.isOfReserve() ? withoutWait(call, keepAlive) : call, count, size);
+            return new Place(
+                    count.isOfReserve() ? MeasuredCall.of(withoutWait(call, keepAlive)) : measured, count, size);
         }
 
         FairLimiter.Part count = calls.part(tenant);
-        if (count.take(1, givesBack) && size.take(callBytes, givesBack)) {
-            return new Place(call, count, size);
+        boolean givesBack = measured.footprint().onlyFrees();
+        if (count.take(1, givesBack) && size.take(measured.bytes(), givesBack)) {
+            return new Place(measured, count, size);
         }
         count.giveAll();
         return null;

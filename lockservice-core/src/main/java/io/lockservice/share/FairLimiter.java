@@ -23,6 +23,9 @@ public final class FairLimiter {
 
     private final Pool common = new Pool();
     private final Pool reserve = new Pool();
+    /** What each known tenant has. A tenant that has nothing has no entry. */
+    private final Map<Tenant, Account> accounts = new HashMap<>();
+
     private final Consumer<Tenant> refused;
 
     /** An unused limit. */
@@ -64,20 +67,19 @@ public final class FairLimiter {
 
     /** What a known tenant has. */
     public long usedBy(Tenant tenant) {
-        return common.byTenant.getOrDefault(tenant, 0L) + reserve.byTenant.getOrDefault(tenant, 0L);
+        Account account = accounts.get(tenant);
+        return account == null ? 0 : account.amount();
     }
 
     /** What each tenant has, and all together, as uses of {@code quota}. Only what {@code principal} has, unless that is null. */
     public List<Use> uses(String quota, @Nullable String principal) {
-        Map<Tenant, Long> all = new HashMap<>(common.byTenant);
-        reserve.byTenant.forEach((tenant, amount) -> all.merge(tenant, amount, Long::sum));
         List<Use> uses = new ArrayList<>();
         if (principal == null) {
             uses.add(new Use(quota, Use.ALL, "", used()));
         }
-        all.forEach((tenant, amount) -> {
+        accounts.forEach((tenant, account) -> {
             if (principal == null || tenant.is(principal)) {
-                uses.add(tenant.using(quota, amount));
+                uses.add(tenant.using(quota, account.amount()));
             }
         });
         return uses;
@@ -93,6 +95,9 @@ public final class FairLimiter {
         private final Tenant tenant;
         private long ofCommon;
         private long ofReserve;
+
+        /** The account that this part has changed last. It is outdated if it is empty. */
+        private @Nullable Account lastAccount;
 
         private Part(Tenant tenant) {
             this.tenant = tenant;
@@ -110,14 +115,14 @@ public final class FairLimiter {
 
         /** Takes more if the tenant may have it. An operator, or anyone if {@code isUrgent}, may also get it from the reserve. */
         public boolean take(long amount, boolean isUrgent) {
-            if (common.fits(tenant, ofCommon, amount)) {
-                force(amount);
+            Account account = account();
+            if (common.fits(account.ofCommon, amount)) {
+                add(account, amount, 0);
                 return true;
             }
             boolean mayUseReserve = (isUrgent || tenant.kind() == Tenant.Kind.OPERATOR) && reserve.limit > 0;
-            if (mayUseReserve && reserve.fits(tenant, ofReserve, amount)) {
-                reserve.add(tenant, amount);
-                ofReserve += amount;
+            if (mayUseReserve && reserve.fits(account.ofReserve, amount)) {
+                add(account, 0, amount);
                 return true;
             }
             refused.accept(tenant);
@@ -135,16 +140,43 @@ public final class FairLimiter {
 
         /** Counts an amount that cannot be refused. */
         public void force(long amount) {
-            common.add(tenant, amount);
-            ofCommon += amount;
+            if (amount != 0) {
+                add(account(), amount, 0);
+            }
+        }
+
+        /** The account of the tenant. An unknown tenant has one for each part. */
+        private Account account() {
+            Account account = lastAccount;
+            if (account == null || account.amount() == 0) {
+                account = accounts.get(tenant);
+                account = account == null ? new Account() : account;
+                lastAccount = account;
+            }
+            return account;
+        }
+
+        private void add(Account account, long toCommon, long toReserve) {
+            boolean wasEmpty = account.amount() == 0;
+            common.used += toCommon;
+            reserve.used += toReserve;
+            ofCommon += toCommon;
+            ofReserve += toReserve;
+            account.ofCommon += toCommon;
+            account.ofReserve += toReserve;
+            if (account.amount() == 0) {
+                accounts.remove(tenant);
+            } else if (wasEmpty && tenant.isKnown()) {
+                accounts.put(tenant, account);
+            }
         }
 
         /** Gives back some of this part. */
         public void give(long amount) {
             long toReserve = Math.min(amount, ofReserve);
-            reserve.add(tenant, -toReserve);
-            ofReserve -= toReserve;
-            force(toReserve - amount);
+            if (amount != 0) {
+                add(account(), toReserve - amount, -toReserve);
+            }
         }
 
         /** Gives back all of this part. */
@@ -163,24 +195,23 @@ public final class FairLimiter {
         }
     }
 
+    private static final class Account {
+        private long ofCommon;
+        private long ofReserve;
+
+        long amount() {
+            return ofCommon + ofReserve;
+        }
+    }
+
     private static final class Pool {
-        /** How much of the pool each tenant uses. A tenant that uses nothing has no entry. */
-        private final Map<Tenant, Long> byTenant = new HashMap<>();
 
         private long limit;
         private long used;
 
         /** Any amount fits into an empty pool, so that nothing is too large for ever. */
-        boolean fits(Tenant tenant, long ofPart, long amount) {
-            long own = tenant.isKnown() ? byTenant.getOrDefault(tenant, 0L) : ofPart;
+        boolean fits(long own, long amount) {
             return used == 0 || used + amount + leftBy(own + amount) <= limit;
-        }
-
-        void add(Tenant tenant, long amount) {
-            used += amount;
-            if (amount != 0 && tenant.isKnown()) {
-                byTenant.merge(tenant, amount, (had, more) -> had + more == 0 ? null : had + more);
-            }
         }
     }
 }

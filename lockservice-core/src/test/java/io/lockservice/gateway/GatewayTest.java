@@ -17,6 +17,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.codec.MeasuredCall;
 import io.lockservice.cell.repeat.RequestId;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -705,8 +706,8 @@ class GatewayTest {
         }
 
         @Override
-        public void handleHere(RequestId requestId, ClientCall call, long left) {
-            forward(SELF, sequence, requestId, call, left);
+        public void handleHere(RequestId requestId, MeasuredCall call, long left) {
+            forward(SELF, sequence, requestId, call.call(), left);
         }
 
         @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.codec.MeasuredCall;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
@@ -151,7 +152,9 @@ class KeepAlivesTest {
 
     private void arrives(String session, long callId, long waitMs, long nowMs) {
         ClientCall call = ClientCall.of(new Request.KeepAlive(session, waitMs, 0));
-        keepAlives.arrived(new PendingCall(new RequestId(1, 1, callId, 1), call, (nowMs + waitMs) * MS), nowMs * MS);
+        keepAlives.arrived(
+                new PendingCall(new RequestId(1, 1, callId, 1), MeasuredCall.of(call), (nowMs + waitMs) * MS),
+                nowMs * MS);
     }
 
     private void release(long nowMs) {

@@ -7,6 +7,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.codec.MeasuredCall;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
@@ -79,7 +80,7 @@ final class LeadingAlone {
 
     /** Sends a copy of the call with this number. */
     long repeat(long number, ClientCall call) {
-        term.handle(new RequestId(SELF, 1, number, answeredBelow), call, waitMs(call));
+        term.handle(new RequestId(SELF, 1, number, answeredBelow), MeasuredCall.of(call), waitMs(call));
         choose();
         return number;
     }
@@ -93,7 +94,7 @@ final class LeadingAlone {
 
     /** Sends a call of a process of replica {@link #OTHER}. */
     void bring(long process, long number, ClientCall call) {
-        term.handle(new RequestId(OTHER, process, number, 1), call, waitMs(call));
+        term.handle(new RequestId(OTHER, process, number, 1), MeasuredCall.of(call), waitMs(call));
         choose();
     }
 

@@ -13,6 +13,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
+import io.lockservice.api.codec.MeasuredCall;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
@@ -159,7 +160,7 @@ class ParkedWaitsTest {
         // Retries need not name the same key to forget.
         ClientCall.Idempotency idempotency = key == null ? null : new ClientCall.Idempotency(key, 1, "k" + callId);
         ClientCall call = new ClientCall(acquire, ClientCall.ANONYMOUS, "s", idempotency, null);
-        assertTrue(waits.park(new PendingCall(new RequestId(1, 1, callId, 1), call, endMs * MS)));
+        assertTrue(waits.park(new PendingCall(new RequestId(1, 1, callId, 1), MeasuredCall.of(call), endMs * MS)));
     }
 
     @Test

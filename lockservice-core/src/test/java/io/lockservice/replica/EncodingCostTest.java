@@ -13,7 +13,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
-import io.lockservice.api.codec.CallLengths;
+import io.lockservice.api.codec.MeasuredCall;
 import io.lockservice.api.codec.ReplyCodec;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
@@ -43,14 +43,13 @@ class EncodingCostTest {
 
     @Test
     void callsAndCommands() {
-        CallLengths lengths = new CallLengths();
         for (Request.Write request : List.of(
                 new Request.Acquire(NAME, LockMode.EXCLUSIVE, 0, false, LockCreation.EPHEMERAL, "note", 0, null),
                 new Request.Release(NAME),
                 new Request.WriteFile(NAME, new Content(new byte[256]), Condition.NONE, false, false))) {
             ClientCall call = ClientCall.of(request, "session");
             Command command = new Command.Client(Feature.FORGET_KEY.rules(), 1, new RequestId(1, 1, 2, 1), call);
-            isWithinBudget(() -> lengths.of(call));
+            isWithinBudget(() -> MeasuredCall.lengthOf(call));
             isWithinBudget(() -> CommandCodec.encode(command, out));
         }
     }

@@ -3,6 +3,7 @@ package io.lockservice.leader.call;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
+import io.lockservice.api.codec.MeasuredCall;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.request.Footprint;
@@ -13,18 +14,21 @@ public final class PendingCall {
     private final CallKey key;
     private final RequestId requestId;
     private final ClientCall call;
+    private final Footprint footprint;
+    private final int bytes;
     private long waitEndNanos;
     private boolean isNew;
     private boolean isAbandoned;
-    private @Nullable Footprint footprint;
 
     /** Null while the call is in no stage. */
     PendingCalls.@Nullable Stage<?> stage;
 
-    public PendingCall(RequestId requestId, ClientCall call, long waitEndNanos) {
+    public PendingCall(RequestId requestId, MeasuredCall measured, long waitEndNanos) {
         this.key = CallKey.of(requestId);
         this.requestId = requestId;
-        this.call = call;
+        this.call = measured.call();
+        this.footprint = measured.footprint();
+        this.bytes = measured.bytes();
         this.waitEndNanos = waitEndNanos;
     }
 
@@ -41,10 +45,12 @@ public final class PendingCall {
     }
 
     public Footprint footprint() {
-        if (footprint == null) {
-            footprint = Footprint.of(call.request());
-        }
         return footprint;
+    }
+
+    /** The encoded length of the call. */
+    public int bytes() {
+        return bytes;
     }
 
     public boolean isKeepAlive() {

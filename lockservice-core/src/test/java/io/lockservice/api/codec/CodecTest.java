@@ -33,7 +33,7 @@ class CodecTest {
             seen.add(call.request().getClass());
             byte[] encoded = RequestCodec.encode(call);
             assertEquals(call, RequestCodec.decode(encoded));
-            assertEquals(encoded.length - 1, new CallLengths().of(call), "without the format");
+            assertEquals(encoded.length - 1, MeasuredCall.lengthOf(call), "without the format");
         }
         assertEquals(SealedTypes.concreteTypesOf(Request.class), seen);
     }

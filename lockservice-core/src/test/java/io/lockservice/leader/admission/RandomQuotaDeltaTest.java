@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
+import io.lockservice.api.codec.MeasuredCall;
 import io.lockservice.cell.RandomCommands;
 import io.lockservice.cell.Seeds;
 import io.lockservice.cell.StateMachine;
@@ -36,7 +37,8 @@ final class RandomQuotaDeltaTest {
                 state.apply(command);
                 continue;
             }
-            List<QuotaDelta> deltas = QuotaDelta.of(new PendingCall(client.requestId(), client.call(), 0), state, i);
+            List<QuotaDelta> deltas =
+                    QuotaDelta.of(new PendingCall(client.requestId(), MeasuredCall.of(client.call()), 0), state, i);
             Map<Setting, Long> before = used(state, client.call());
             state.apply(command);
             for (Map.Entry<Setting, Long> after : used(state, client.call()).entrySet()) {

@@ -5,7 +5,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.api.codec.CallLengths;
+import io.lockservice.api.codec.MeasuredCall;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
 import io.lockservice.server.zookeeper.RequestPipeline.PendingRequest;
@@ -114,7 +114,7 @@ final class WritePipeline {
             return false;
         }
         Request all = write.transaction(new Request.Guard.Turn(lastTurn, lastTurn));
-        return write.repeatsLoginsTooOften() || new CallLengths().of(waits.callOf(all, session)) > mostBytes;
+        return write.repeatsLoginsTooOften() || MeasuredCall.lengthOf(waits.callOf(all, session)) > mostBytes;
     }
 
     private void send(Sent next, boolean followsAnother) {
