@@ -112,7 +112,7 @@ final class CoreArchitectureTest {
 
     @ArchTest
     static final ArchRule THE_LEADERS_DUTIES_KNOW_NOTHING_OF_PAXOS =
-            only("leader", "api", "request", "cell", "settings", "share", "text", "check", "wire");
+            only("leader", "api", "collect", "request", "cell", "settings", "share", "text", "check", "wire");
 
     @ArchTest
     static final ArchRule CHECKPOINT =

@@ -1,5 +1,8 @@
 package io.lockservice.cell.state;
 
+import static io.lockservice.collect.SmallCollections.with;
+import static io.lockservice.collect.SmallCollections.withAll;
+
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Grant;
 import io.lockservice.api.Name;
@@ -18,7 +21,6 @@ import io.lockservice.request.ImplicitSession;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +29,8 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects what one command does; {@link #applied} turns it into {@link Applied}. Most collections of a command have at most one
- * entry, so each is immutable until it gets its second.
+ * Collects what one command does; {@link #applied} turns it into {@link Applied}. Most of its collections stay empty, so
+ * each is created with its first entry.
  */
 public final class Change {
     private final long revision;
@@ -464,32 +466,5 @@ public final class Change {
                 && !principal.equals(ClientCall.ANONYMOUS)
                 && (now != null || removed().containsKey(name));
         return isOfDefault ? NamedAcls.DEFAULT : named;
-    }
-
-    private static <T> List<T> with(List<T> list, T entry) {
-        if (list.isEmpty()) {
-            return List.of(entry);
-        }
-        List<T> longer = list.size() == 1 ? new ArrayList<>(list) : list;
-        longer.add(entry);
-        return longer;
-    }
-
-    private static <T> List<T> withAll(List<T> list, List<T> entries) {
-        List<T> longer = list;
-        for (T entry : entries) {
-            longer = with(longer, entry);
-        }
-        return longer;
-    }
-
-    /** Adds or replaces an entry. The map keeps the order in which its keys were first added. */
-    private static <K, V> Map<K, V> with(Map<K, V> map, K key, V value) {
-        if (map.isEmpty()) {
-            return Map.of(key, value);
-        }
-        Map<K, V> changed = map.size() == 1 ? new LinkedHashMap<>(map) : map;
-        changed.put(key, value);
-        return changed;
     }
 }

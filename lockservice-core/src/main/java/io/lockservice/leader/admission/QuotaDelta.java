@@ -1,5 +1,6 @@
 package io.lockservice.leader.admission;
 
+import static io.lockservice.collect.SmallCollections.with;
 import static io.lockservice.settings.Setting.QUOTAS_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.QUOTAS_DIRECTORY_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.QUOTAS_DIRECTORY_NODES;
@@ -23,8 +24,7 @@ import io.lockservice.request.Action;
 import io.lockservice.request.Operation;
 import io.lockservice.settings.Setting;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -48,14 +48,22 @@ final class QuotaDelta {
         }
     }
 
+    /** What a write adds to an account for one thing. Writes that add the same thing need room for it only once. */
+    record Amount(Account account, String thing, long amount) {}
+
+    private static final Comparator<Amount> BY_ACCOUNT_AND_THING = Comparator.comparing(
+                    (Amount each) -> each.account().quota())
+            .thenComparing(each -> each.account().of())
+            .thenComparing(Amount::thing);
+
     /** A node as earlier operations of the branch have left it. */
     private record Left(int bytes, String creator) {}
 
     private final Usage usage;
     private final ClientCall call;
-    private final Map<Name, Left> nodes = new HashMap<>();
-    private final Map<Name, Boolean> locks = new HashMap<>();
-    private final Map<Account, Map<String, Long>> amounts = new LinkedHashMap<>();
+    private final List<Amount> amounts = new ArrayList<>();
+    private Map<Name, Left> nodes = Map.of();
+    private Map<Name, Boolean> locks = Map.of();
     private @Nullable String caller;
 
     private final long serial;
@@ -71,17 +79,37 @@ final class QuotaDelta {
                 operation.actions().forEach(action -> add(action, operation));
             }
         }
+        mergeAmounts();
+    }
+
+    /** Sorts the amounts, and adds up those of the same account and thing. */
+    private void mergeAmounts() {
+        amounts.sort(BY_ACCOUNT_AND_THING);
+        int count = 0;
+        for (int i = 0; i < amounts.size(); i++) {
+            Amount next = amounts.get(i);
+            if (count > 0 && BY_ACCOUNT_AND_THING.compare(amounts.get(count - 1), next) == 0) {
+                next = new Amount(
+                        next.account(), next.thing(), amounts.get(--count).amount() + next.amount());
+            }
+            amounts.set(count++, next);
+        }
+        while (amounts.size() > count) {
+            amounts.removeLast();
+        }
     }
 
     /** One delta for each way in which the write may run. {@code serial} differs between calls. */
     static List<QuotaDelta> of(PendingCall write, StateMachine state, long serial) {
-        List<QuotaDelta> deltas = new ArrayList<>(2);
-        write.footprint().branches().forEach(branch -> deltas.add(new QuotaDelta(state, write, branch, serial)));
+        List<QuotaDelta> deltas = List.of();
+        for (List<Operation> branch : write.footprint().branches()) {
+            deltas = with(deltas, new QuotaDelta(state, write, branch, serial));
+        }
         return deltas;
     }
 
-    /** The amounts of each account, by the thing that they are for. Writes that add the same thing need room for it only once. */
-    Map<Account, Map<String, Long>> amounts() {
+    /** One amount for each account and thing. The amounts of an account are adjacent. */
+    List<Amount> amounts() {
         return amounts;
     }
 
@@ -143,7 +171,7 @@ final class QuotaDelta {
             write(name, 0);
         } else if (node.bytes() != ABSENT) {
             change(name, node.creator(), -1, -node.bytes());
-            nodes.put(name, new Left(ABSENT, ""));
+            nodes = with(nodes, name, new Left(ABSENT, ""));
         }
     }
 
@@ -152,7 +180,7 @@ final class QuotaDelta {
         if (session().isEmpty() || hasLock(name)) {
             return;
         }
-        locks.put(name, true);
+        locks = with(locks, name, true);
         add(QUOTAS_SESSION_LOCKS, session(), name.path(), 1);
         if (operation.does(Action.WAIT) && usage.mayMakeWait(name, ((Request.Acquire) operation.request()).mode())) {
             add(QUOTAS_LOCK_WAITERS, name.path(), session(), 1);
@@ -161,7 +189,7 @@ final class QuotaDelta {
 
     private void unlock(Name name) {
         if (hasLock(name)) {
-            locks.put(name, false);
+            locks = with(locks, name, false);
             add(QUOTAS_SESSION_LOCKS, session(), name.path(), -1);
         }
     }
@@ -186,7 +214,7 @@ final class QuotaDelta {
             create(name, bytes);
         } else if (bytes != before.bytes()) {
             change(name, before.creator(), 0, bytes - before.bytes());
-            nodes.put(name, new Left(bytes, before.creator()));
+            nodes = with(nodes, name, new Left(bytes, before.creator()));
         }
     }
 
@@ -197,7 +225,7 @@ final class QuotaDelta {
                 at != null && (at.equals(name) || !at.isLong()) && find(at).bytes() == ABSENT;
                 at = at.parent()) {
             change(at, caller(), 1, length);
-            nodes.put(at, new Left(length, caller()));
+            nodes = with(nodes, at, new Left(length, caller()));
             length = 0;
         }
     }
@@ -217,8 +245,7 @@ final class QuotaDelta {
 
     private void add(Setting quota, String of, String thing, long amount) {
         if (amount != 0) {
-            amounts.computeIfAbsent(new Account(quota, of), _ -> new HashMap<>(2))
-                    .merge(thing, amount, Long::sum);
+            amounts.add(new Amount(new Account(quota, of), thing, amount));
         }
     }
 }

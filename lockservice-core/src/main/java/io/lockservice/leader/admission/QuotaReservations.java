@@ -1,6 +1,7 @@
 package io.lockservice.leader.admission;
 
 import io.lockservice.leader.admission.QuotaDelta.Account;
+import io.lockservice.leader.admission.QuotaDelta.Amount;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,52 +10,44 @@ import java.util.Map;
 final class QuotaReservations {
     private final Map<Account, OfAccount> accounts = new HashMap<>();
 
-    /** {@code most} may be that of a write that is already applied. */
-    private record Reservation(int writes, long most) {}
+    /** The writes that change one thing of an account. */
+    private static final class Reservation {
+        private int growingWrites;
+
+        /** Only the first of these gives something back. */
+        private int shrinkingWrites;
+
+        /** The largest amount of the growing writes. It may be that of a write that is already applied. */
+        private long most;
+    }
 
     private static final class OfAccount {
         private final Map<String, Reservation> byThing = new HashMap<>(2);
-
-        /** How many writes shrink or delete each thing. Only the first of them gives something back. */
-        private final Map<String, Integer> shrunk = new HashMap<>(0);
-
         private long sum;
-
-        long of(String thing) {
-            Reservation reservation = byThing.get(thing);
-            return reservation == null ? 0 : reservation.most();
-        }
-
-        void count(String thing, long amount, int change) {
-            sum -= of(thing);
-            byThing.merge(
-                    thing,
-                    new Reservation(change, amount),
-                    (before, _) -> before.writes() + change == 0
-                            ? null
-                            : new Reservation(before.writes() + change, Math.max(before.most(), amount)));
-            sum += of(thing);
-        }
     }
 
     /** Adds a write if {@code change} is 1, and removes it if that is -1. */
     void count(List<QuotaDelta> deltas, int change) {
-        for (QuotaDelta delta : deltas) {
-            delta.amounts().forEach((account, amounts) -> count(account, amounts, change));
+        for (int i = 0; i < deltas.size(); i++) {
+            for (Amount amount : deltas.get(i).amounts()) {
+                count(amount, change);
+            }
         }
     }
 
-    private void count(Account account, Map<String, Long> amounts, int change) {
-        OfAccount reserved = accounts.computeIfAbsent(account, _ -> new OfAccount());
-        amounts.forEach((thing, amount) -> {
-            if (amount > 0) {
-                reserved.count(thing, amount, change);
-            } else if (amount < 0) {
-                reserved.shrunk.merge(thing, change, (before, by) -> before + by == 0 ? null : before + by);
-            }
-        });
-        if (reserved.byThing.isEmpty() && reserved.shrunk.isEmpty()) {
-            accounts.remove(account);
+    private void count(Amount amount, int change) {
+        OfAccount reserved = accounts.computeIfAbsent(amount.account(), _ -> new OfAccount());
+        Reservation reservation = reserved.byThing.computeIfAbsent(amount.thing(), _ -> new Reservation());
+        reservation.growingWrites += amount.amount() > 0 ? change : 0;
+        reservation.shrinkingWrites += amount.amount() < 0 ? change : 0;
+        long most = reservation.growingWrites == 0 ? 0 : Math.max(reservation.most, amount.amount());
+        reserved.sum += most - reservation.most;
+        reservation.most = most;
+        if (reservation.growingWrites == 0 && reservation.shrinkingWrites == 0) {
+            reserved.byThing.remove(amount.thing());
+        }
+        if (reserved.byThing.isEmpty()) {
+            accounts.remove(amount.account());
         }
     }
 
@@ -64,20 +57,15 @@ final class QuotaReservations {
         return reserved == null ? 0 : reserved.sum;
     }
 
-    /** How much {@code amounts} add to an account beyond what is reserved for the same things. */
-    long beyond(Account account, Map<String, Long> amounts) {
-        OfAccount reserved = accounts.get(account);
-        long more = 0;
-        for (Map.Entry<String, Long> each : amounts.entrySet()) {
-            long amount = each.getValue();
-            if (reserved == null) {
-                more += amount;
-            } else if (amount < 0) {
-                more += reserved.shrunk.containsKey(each.getKey()) ? 0 : amount;
-            } else {
-                more += Math.max(0, amount - reserved.of(each.getKey()));
-            }
+    /** How much {@code amount} adds to its account beyond what is reserved for the same thing. */
+    long beyond(Amount amount) {
+        OfAccount reserved = accounts.get(amount.account());
+        Reservation reservation = reserved == null ? null : reserved.byThing.get(amount.thing());
+        if (reservation == null) {
+            return amount.amount();
+        } else if (amount.amount() < 0) {
+            return reservation.shrinkingWrites > 0 ? 0 : amount.amount();
         }
-        return more;
+        return Math.max(0, amount.amount() - reservation.most);
     }
 }

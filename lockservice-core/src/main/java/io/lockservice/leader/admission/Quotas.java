@@ -12,12 +12,12 @@ import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.state.Usage;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.leader.admission.QuotaDelta.Account;
+import io.lockservice.leader.admission.QuotaDelta.Amount;
 import io.lockservice.leader.call.PendingCall;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.lockservice.share.FairLimiter;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,32 +55,33 @@ final class Quotas {
     /** Why the write exceeds a quota, or null if it does not. */
     @Nullable
     Problem refusal(PendingCall write) {
-        ClientCall call = write.call();
-        for (QuotaDelta delta : deltasOf(write)) {
-            for (Map.Entry<Account, Map<String, Long>> each : delta.amounts().entrySet()) {
-                long more = reserved.beyond(each.getKey(), each.getValue());
-                long own = sum(each.getValue());
-                Problem refused = null;
-                if (more > 0) {
-                    refused = refusal(each.getKey(), more, call, delta);
-                } else if (own > 0) {
-                    // The reservation that covers the write may be from before the file grew. So it must fit by itself.
-                    refused = refusal(each.getKey(), own - reserved.of(each.getKey()), call, delta);
-                }
-                if (refused != null) {
-                    return state.costEstimator().onlyChangesStatus(write.footprint()) ? null : refused;
-                }
-            }
+        List<QuotaDelta> deltas = deltasOf(write);
+        Problem refused = null;
+        for (int i = 0; i < deltas.size() && refused == null; i++) {
+            refused = refusal(deltas.get(i), write.call());
         }
-        return null;
+        return refused == null || state.costEstimator().onlyChangesStatus(write.footprint()) ? null : refused;
     }
 
-    private static long sum(Map<String, Long> amounts) {
-        long sum = 0;
-        for (long amount : amounts.values()) {
-            sum += amount;
+    private @Nullable Problem refusal(QuotaDelta delta, ClientCall call) {
+        List<Amount> amounts = delta.amounts();
+        Problem refused = null;
+        for (int i = 0; i < amounts.size() && refused == null; ) {
+            Account account = amounts.get(i).account();
+            long more = 0;
+            long own = 0;
+            for (; i < amounts.size() && amounts.get(i).account().equals(account); i++) {
+                more += reserved.beyond(amounts.get(i));
+                own += amounts.get(i).amount();
+            }
+            if (more > 0) {
+                refused = refusal(account, more, call, delta);
+            } else if (own > 0) {
+                // The reservation that covers the write may be from before the file grew. So it must fit by itself.
+                refused = refusal(account, own - reserved.of(account), call, delta);
+            }
         }
-        return sum;
+        return refused;
     }
 
     /** The refusal leaves out the count, which may include what others have. */

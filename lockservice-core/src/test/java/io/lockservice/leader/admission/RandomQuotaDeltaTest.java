@@ -66,10 +66,9 @@ final class RandomQuotaDeltaTest {
     }
 
     private static long reserved(QuotaDelta delta, Setting quota) {
-        return delta.amounts().entrySet().stream()
-                .filter(account -> account.getKey().quota() == quota)
-                .flatMap(account -> account.getValue().values().stream())
-                .mapToLong(amount -> amount)
+        return delta.amounts().stream()
+                .filter(each -> each.account().quota() == quota)
+                .mapToLong(QuotaDelta.Amount::amount)
                 .sum();
     }
 }
