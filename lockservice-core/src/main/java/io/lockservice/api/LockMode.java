@@ -2,7 +2,6 @@ package io.lockservice.api;
 
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** How a lock is held: by one session alone, or shared by several. */
 public enum LockMode {
@@ -34,6 +33,11 @@ public enum LockMode {
     }
 
     static Optional<LockMode> ofLetter(String letter) {
-        return Stream.of(values()).filter(mode -> mode.letter.equals(letter)).findFirst();
+        for (LockMode mode : values()) {
+            if (mode.letter.equals(letter)) {
+                return Optional.of(mode);
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -1,6 +1,7 @@
 package io.lockservice.api;
 
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a session's owner in the session's id, so that any replica can check ownership without reading the replicated state. The id ends
@@ -21,6 +22,14 @@ public final class SessionOwner {
 
     private static final String BASE32_DIGITS = "0123456789abcdefghijklmnopqrstuv";
 
+    /**
+     * The suffixes of recent principals, by their hash codes. Almost every authenticated request needs one, and SHA-256 is slow. Threads
+     * need no lock for this cache, because its entries are immutable and a lost entry is only computed again.
+     */
+    private static final @Nullable Suffix[] RECENT = new Suffix[256];
+
+    private record Suffix(String principal, String text) {}
+
     private SessionOwner() {}
 
     /** Builds the id of a session of {@code principal}. {@code random} must be unguessable, and must contain no dash. */
@@ -33,7 +42,7 @@ public final class SessionOwner {
      * anonymous principal.
      */
     public static String endFor(String principal) {
-        return principal.equals(ClientCall.ANONYMOUS) ? ANONYMOUS : DASH + hash(principal);
+        return principal.equals(ClientCall.ANONYMOUS) ? ANONYMOUS : suffixOf(principal);
     }
 
     /** Whether {@code principal} may use {@code session}. */
@@ -60,7 +69,7 @@ public final class SessionOwner {
 
     /** Returns a test for whether a session id belongs to {@code principal}. */
     public static Predicate<String> isOf(String principal) {
-        String suffix = DASH + hash(principal);
+        String suffix = suffixOf(principal);
         return session -> session.endsWith(suffix);
     }
 
@@ -72,6 +81,16 @@ public final class SessionOwner {
             isOwned = BASE32_DIGITS.indexOf(session.charAt(i)) >= 0;
         }
         return isOwned ? session.substring(dash) : ANONYMOUS;
+    }
+
+    private static String suffixOf(String principal) {
+        int index = Math.floorMod(principal.hashCode(), RECENT.length);
+        Suffix suffix = RECENT[index];
+        if (suffix == null || !suffix.principal().equals(principal)) {
+            suffix = new Suffix(principal, DASH + hash(principal));
+            RECENT[index] = suffix;
+        }
+        return suffix.text();
     }
 
     private static String hash(String principal) {

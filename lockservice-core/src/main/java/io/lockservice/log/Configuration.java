@@ -39,12 +39,21 @@ public record Configuration(List<Member> members) {
 
     /** Ids of all members, ascending. */
     public List<Integer> ids() {
-        return members.stream().map(Member::id).toList();
+        List<Integer> ids = new ArrayList<>(members.size());
+        for (Member member : members) {
+            ids.add(member.id());
+        }
+        return ids;
     }
 
     /** The member with this id, empty if there is none. */
     public Optional<Member> member(int id) {
-        return members.stream().filter(each -> each.id() == id).findFirst();
+        for (Member member : members) {
+            if (member.id() == id) {
+                return Optional.of(member);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Whether the replica with this id is a voter. */
@@ -54,12 +63,7 @@ public record Configuration(List<Member> members) {
 
     /** Whether the replica with this id is an observer. */
     public boolean isObserver(int id) {
-        for (Member member : members) {
-            if (member.id() == id) {
-                return member.isObserver();
-            }
-        }
-        return false;
+        return member(id).filter(Member::isObserver).isPresent();
     }
 
     /** Whether the replica with this id is a member with this data directory. */
@@ -90,7 +94,15 @@ public record Configuration(List<Member> members) {
 
     /** Whether the cell has been bootstrapped: it then has at least one voter. */
     public boolean isBootstrapped() {
-        return members.stream().anyMatch(Member::voter);
+        return voterCount() > 0;
+    }
+
+    private int voterCount() {
+        int found = 0;
+        for (int i = 0; i < members.size(); i++) {
+            found += members.get(i).voter() ? 1 : 0;
+        }
+        return found;
     }
 
     /** A copy that contains {@code member} and no other member with the same id. */
@@ -123,7 +135,7 @@ public record Configuration(List<Member> members) {
 
     /** Whether the replica with this id is a voter with this data directory. */
     public boolean isVoter(int id, long incarnation) {
-        return members.stream().anyMatch(each -> each.voter() && each.is(id, incarnation));
+        return has(id, incarnation) && isVoter(id);
     }
 
     /** Returns the {@code replicas} that are members of both {@code other} and this configuration, with the same data directory. */
@@ -141,7 +153,7 @@ public record Configuration(List<Member> members) {
 
     /** How many voters can fail before the cell has no majority. */
     public int faultTolerance() {
-        return voters().size() - majority();
+        return voterCount() - majority();
     }
 
     /** Whether {@code replicas} contains a majority of the voters. Other members, unknown ids and duplicates do not count. */

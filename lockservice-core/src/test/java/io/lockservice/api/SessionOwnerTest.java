@@ -47,4 +47,12 @@ final class SessionOwnerTest {
         assertEquals("sabc-", ALICES.substring(0, 5));
         assertEquals(25, ALICES.length());
     }
+
+    @Test
+    void principalsWithEqualHashCodesHaveTheirOwnSuffixes() {
+        assertEquals("Aa".hashCode(), "BB".hashCode());
+        String session = SessionOwner.id("random", "Aa");
+        assertFalse(SessionOwner.mayUse(session, "BB"));
+        assertTrue(SessionOwner.mayUse(session, "Aa"));
+    }
 }
