@@ -33,19 +33,19 @@ class CommandCostTest {
 
     @Test
     void newFiles() {
-        limit(3_450, i -> TestCell.file("file" + i, "content"));
+        limit(3_150, i -> TestCell.file("file" + i, "content"));
     }
 
     @Test
     void writes() {
         cell.write("file", "content");
-        limit(2_750, i -> TestCell.file("file", "content"));
+        limit(2_600, i -> TestCell.file("file", "content"));
     }
 
     @Test
     void locks() {
         limit(
-                4_600,
+                3_550,
                 i -> i % 2 == 0
                         ? TestCell.acquire("lock", LockMode.EXCLUSIVE, 0)
                         : new Request.Release(TestCell.name("lock")));
@@ -57,11 +57,13 @@ class CommandCostTest {
         List<byte[]> commands = new ArrayList<>();
         for (int i = 0; i < COMMANDS; i++) {
             lastCallId++;
+            // Like the calls of the clients, each has a key and lets the cell forget the previous key.
+            var idempotency = new ClientCall.Idempotency("key" + i, i, "key" + (i - 1));
             commands.add(CommandCodec.encode(new Command.Client(
-                    Feature.CHECKED_SIZES.rules(),
+                    Feature.NEWEST_RULES,
                     cell.machine.epoch(),
                     new RequestId(1, 1, lastCallId, lastCallId - OPEN),
-                    ClientCall.of(requests.apply(i), "session"))));
+                    new ClientCall(requests.apply(i), ClientCall.ANONYMOUS, "session", idempotency, null))));
         }
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();

@@ -61,7 +61,7 @@ class CostTest {
                 leader.write("file", CONTENT);
             }
         });
-        cost.atMost(7, 3.5, 41_000);
+        cost.atMost(7, 3.5, 33_000);
     }
 
     /** A write arrives in each millisecond, and a slot takes several. */
@@ -74,7 +74,7 @@ class CostTest {
                 cell.run(1);
             }
         });
-        cost.atMost(1, 0.75, 26_000);
+        cost.atMost(1, 0.75, 17_600);
     }
 
     @Test
@@ -92,7 +92,7 @@ class CostTest {
             long end = last;
             cell.runUntil(() -> leader.answer(end) instanceof Reply.Written);
         });
-        cost.atMost(0.1, 0.1, 23_000);
+        cost.atMost(0.1, 0.1, 14_200);
     }
 
     /** Asking for the lock needs no messages of its own, because the session has to wait for others anyway. */
@@ -113,7 +113,7 @@ class CostTest {
                 asked.add(acquire(leader, holder));
             }
         });
-        cost.atMost(7, 3.5, 80_000);
+        cost.atMost(7, 3.5, 53_000);
     }
 
     private static long acquire(ScriptedReplica leader, String session) {
@@ -129,7 +129,7 @@ class CostTest {
                 leader.read("warm");
             }
         });
-        cost.atMost(0.1, 0.1, 3_900);
+        cost.atMost(0.1, 0.1, 3_700);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -40,10 +41,11 @@ public class RequestBenchmark {
     public int files;
 
     private final LonelyCell cell = new LonelyCell();
-    private final ClientCall acquire =
-            inSession(new Request.Acquire(LOCK, LockMode.EXCLUSIVE, 0, false, LockCreation.EPHEMERAL, ""));
-    private final ClientCall release = inSession(new Request.Release(LOCK));
+    private final Request acquire = new Request.Acquire(LOCK, LockMode.EXCLUSIVE, 0, false, LockCreation.EPHEMERAL, "");
+    private final Request release = new Request.Release(LOCK);
     private int next;
+    private long writes;
+    private @Nullable String lastKey;
 
     /** Fills the cell. */
     @Setup
@@ -58,21 +60,20 @@ public class RequestBenchmark {
     @Benchmark
     public Reply write() {
         return expect(
-                Reply.Written.class,
-                ClientCall.of(new Request.WriteFile(nextFile(), CONTENT, Condition.NONE, false, false)));
+                Reply.Written.class, withKey(new Request.WriteFile(nextFile(), CONTENT, Condition.NONE, false, false)));
     }
 
     /** Reads one file after the other, linearizable. */
     @Benchmark
     public Reply read() {
-        return expect(Reply.Node.class, ClientCall.of(new Request.ReadFile(nextFile())));
+        return expect(Reply.Node.class, ClientCall.of(new Request.ReadFile(nextFile()), SESSION));
     }
 
     /** Acquires and releases a lock. */
     @Benchmark
     public Reply lockPair() {
-        expect(Reply.Granted.class, acquire);
-        return cell.call(release);
+        expect(Reply.Granted.class, withKey(acquire));
+        return cell.call(withKey(release));
     }
 
     private Name nextFile() {
@@ -84,8 +85,12 @@ public class RequestBenchmark {
         return Name.root(LonelyCell.NAME).child(name);
     }
 
-    private static ClientCall inSession(Request request) {
-        return new ClientCall(request, ClientCall.ANONYMOUS, SESSION, null, null, null, "");
+    /** A write as the clients send it: in a session, with an idempotency key, and with the previous key for the cell to forget. */
+    private ClientCall withKey(Request request) {
+        writes++;
+        var idempotency = new ClientCall.Idempotency("key-" + writes, writes, lastKey);
+        lastKey = idempotency.key();
+        return new ClientCall(request, ClientCall.ANONYMOUS, SESSION, idempotency, null);
     }
 
     private Reply expect(Class<? extends Reply> type, ClientCall call) {

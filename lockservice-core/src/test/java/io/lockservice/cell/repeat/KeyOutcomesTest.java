@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.lockservice.cell.repeat.KeyOutcomes.Scope;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +52,23 @@ class KeyOutcomesTest {
         keys.retire(3);
         assertEquals(new KeyOutcomes(forgotten::add).sum(), keys.sum());
         assertEquals(List.of(0, 0L, 6), List.of(keys.count(), keys.heapBytes(), forgotten.size()));
+    }
+
+    /** Keys are forgotten before they are hashed, after a digest has hashed them, and after newer keys have forced that. */
+    @Test
+    void theSumDoesNotDependOnWhenKeysAreHashed() {
+        Random random = new Random(1);
+        for (int i = 0; i < 20_000; i++) {
+            keys.put(i % 2 == 0 ? SESSION : PRINCIPAL, "n" + i, 7, 3, new Outcome.Open(i));
+            int earlier = i - random.nextInt(random.nextBoolean() ? 3 : 1_000);
+            keys.forget(earlier % 2 == 0 ? SESSION : PRINCIPAL, "n" + earlier);
+            if (random.nextInt(2_000) == 0) {
+                keys.forgetSession(SESSION.name());
+            } else if (random.nextInt(500) == 0) {
+                assertEquals(keys.recomputedSum(), keys.sum());
+            }
+        }
+        assertEquals(keys.recomputedSum(), keys.sum());
     }
 
     private static List<String> names(KeyOutcomes.Copy copy) {
