@@ -72,6 +72,7 @@ final class Rows {
                     "restart of all servers with 200,000 files, until one client reads, s",
                     Subject.RESTART,
                     Figure.SECONDS),
+            new Row("the same after SIGTERM instead of SIGKILL", Subject.GRACEFUL_RESTART, Figure.SECONDS),
             new Row(
                     "rolling restart with 64 clients that write: failed calls",
                     Subject.ROLLING_RESTART,
@@ -82,6 +83,8 @@ final class Rows {
             new Row("resident memory of an empty server, MB", Subject.IDLE_EMPTY, Figure.RESIDENT_MB),
             new Row("right after the creation of 200,000 files", Subject.FILLED, Figure.RESIDENT_MB),
             new Row("the same after 150 s without clients", Subject.IDLE_FILLED, Figure.RESIDENT_MB),
+            new Row("private memory of an empty server, MB", Subject.IDLE_EMPTY, Figure.PRIVATE_MB),
+            new Row("with 200,000 files, after 150 s without clients", Subject.IDLE_FILLED, Figure.PRIVATE_MB),
             new Row("CPU time of three empty servers without clients, cores", Subject.IDLE_EMPTY, Figure.SERVER_CORES));
 
     static final List<Row> PORT = List.of(

@@ -34,6 +34,8 @@ public enum Figure {
     MEMORY_KIB("KiB of memory", false),
     /** Of one server. */
     RESIDENT_MB("resident MB", false),
+    /** The part of the resident memory that no file backs, so the kernel can neither share nor drop it. */
+    PRIVATE_MB("private MB", false),
     /** Time in which the disk stores a block of 4 KiB. */
     SYNC_MS("sync ms", false),
     /** The usual time of an operation, divided by that of a sync. */

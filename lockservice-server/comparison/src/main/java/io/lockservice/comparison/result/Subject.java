@@ -36,6 +36,7 @@ public enum Subject {
     CURL_LOCKS(64),
     STORM(2_000),
     RESTART(200_000),
+    GRACEFUL_RESTART(200_000),
     ROLLING_RESTART(64),
     IDLE_EMPTY(1),
     FILLED(200_000),

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumMap;
 import java.util.Map;
 
 /** The memory and CPU time that idle servers take. */
@@ -16,8 +17,8 @@ final class Footprint {
     private static final Duration IDLE = Duration.ofSeconds(150);
 
     private static final Duration SAMPLE = Duration.ofSeconds(10);
-    private static final double BYTES_PER_MB = 1e6;
-    private static final long PAGE_BYTES = 4_096;
+    private static final double MB_PER_KIB = 1_024 / 1e6;
+    private static final Map<String, Figure> STATUS_FIELDS = Map.of("VmRSS:", Figure.RESIDENT_MB, "RssAnon:", Figure.PRIVATE_MB);
 
     private Footprint() {}
 
@@ -28,16 +29,24 @@ final class Footprint {
         Usage before = Usage.now(cluster);
         Thread.sleep(SAMPLE.toMillis());
         Usage used = Usage.now(cluster).since(before);
-        return Map.of(Figure.SERVER_CORES, used.servers() / used.seconds(), Figure.RESIDENT_MB, residentMb(cluster));
+        Map<Figure, Double> figures = memory(cluster);
+        figures.put(Figure.SERVER_CORES, used.servers() / used.seconds());
+        return figures;
     }
 
-    /** The mean of the servers. */
-    static double residentMb(Cluster cluster) throws IOException {
-        long pages = 0;
+    /** Returns the mean memory of the servers. */
+    static Map<Figure, Double> memory(Cluster cluster) throws IOException {
+        Map<Figure, Double> figures = new EnumMap<>(Figure.class);
         for (int server : cluster.servers()) {
-            Path statm = Path.of("/proc", Long.toString(cluster.process(server).pid()), "statm");
-            pages += Long.parseLong(Files.readString(statm).split(" ", -1)[1]);
+            Path status = Path.of("/proc", Long.toString(cluster.process(server).pid()), "status");
+            for (String line : Files.readAllLines(status)) {
+                String[] words = line.split("\\s+", -1);
+                Figure figure = STATUS_FIELDS.get(words[0]);
+                if (figure != null) {
+                    figures.merge(figure, Long.parseLong(words[1]) * MB_PER_KIB / cluster.servers().size(), Double::sum);
+                }
+            }
         }
-        return pages * PAGE_BYTES / BYTES_PER_MB / cluster.servers().size();
+        return figures;
     }
 }

@@ -6,6 +6,7 @@ import io.lockservice.comparison.load.Participant;
 import io.lockservice.comparison.result.Figure;
 import io.lockservice.comparison.result.Product;
 import io.lockservice.comparison.result.Subject;
+import io.lockservice.comparison.system.Cluster;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -98,10 +99,19 @@ public record Programme(Stage stage, Site site, Product product) {
     /** The servers are dead between their turns, so they cannot prepare the next start. */
     public void restart() throws Exception {
         Restart.fill(site, stage.settings().sizeOf(Subject.RESTART));
-        Restart.killAll(site.cluster());
+        restarts(Subject.RESTART, Cluster::kill);
+        // These come last, because a graceful shutdown can leave a checkpoint that all later starts would use.
+        stage.endTurn();
+        site.cluster().startAll();
+        site.cluster().awaitReady();
+        restarts(Subject.GRACEFUL_RESTART, Cluster::stop);
+    }
+
+    private void restarts(Subject subject, Restart.Ending ending) throws Exception {
+        ending.endAll(site.cluster());
         stage.repeat(() -> {
             stage.endTurn();
-            stage.measure(Subject.RESTART, files -> Restart.measure(site, files));
+            stage.measure(subject, files -> Restart.measure(site, files, ending));
         });
     }
 
@@ -121,7 +131,7 @@ public record Programme(Stage stage, Site site, Product product) {
         stage.endTurn();
         stage.measure(Subject.FILLED, files -> {
             Restart.fill(site, files);
-            return Map.of(Figure.RESIDENT_MB, Footprint.residentMb(site.cluster()));
+            return Footprint.memory(site.cluster());
         });
         Instant filled = Instant.now();
         stage.endTurnOfWrites();

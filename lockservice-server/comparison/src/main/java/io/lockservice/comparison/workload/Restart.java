@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What it costs to have many files, above all when all servers are killed and started again. */
+/** What it costs to have many files, above all when all servers are ended and started again. */
 final class Restart {
     private static final int WRITERS = 4;
     private static final int IN_FLIGHT = 250;
@@ -42,18 +42,23 @@ final class Restart {
         return full;
     }
 
-    static void killAll(Cluster cluster) throws InterruptedException {
-        for (int server : cluster.servers()) {
-            cluster.kill(server);
+    /** A way to end a server. */
+    interface Ending {
+        void end(Cluster cluster, int server) throws InterruptedException;
+
+        default void endAll(Cluster cluster) throws InterruptedException {
+            for (int server : cluster.servers()) {
+                end(cluster, server);
+            }
         }
     }
 
-    /** Starts servers that were filled and killed, and kills them again. */
-    static Map<Figure, Double> measure(Site site, int files) throws Exception {
+    /** Starts servers that were filled and ended, and ends them again. */
+    static Map<Figure, Double> measure(Site site, int files, Ending ending) throws Exception {
         try {
             return startAndRead(site, files);
         } finally {
-            killAll(site.cluster());
+            ending.endAll(site.cluster());
         }
     }
 
