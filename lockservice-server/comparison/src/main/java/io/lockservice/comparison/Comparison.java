@@ -1,6 +1,7 @@
 package io.lockservice.comparison;
 
 import io.lockservice.comparison.lockservice.Distribution;
+import io.lockservice.comparison.result.Language;
 import io.lockservice.comparison.result.Product;
 import io.lockservice.comparison.result.Results;
 import io.lockservice.comparison.result.Subject;
@@ -31,8 +32,12 @@ final class Comparison {
             split = ",",
             paramLabel = "NAME",
             description =
-                    "lockservice, etcd, zookeeper, zookeeper_port, boringssl, consul; default all that a part has")
+                    "lockservice, etcd, zookeeper, zookeeper_port, boringssl, consul, secured_lockservice, secured_etcd;"
+                            + " default all that a part has")
     private List<Product> products = List.of(Product.values());
+
+    @Option(names = "--languages", split = ",", paramLabel = "NAME", description = "go, python, node; default all")
+    private List<Language> languages = List.of(Language.GO, Language.PYTHON, Language.NODE);
 
     @Option(
             names = "--only",
@@ -96,6 +101,7 @@ final class Comparison {
         try {
             Plan plan = new Plan(
                     new Settings(only, size, turns, seconds, warmPasses, share),
+                    languages,
                     System.currentTimeMillis(),
                     etcd,
                     consul,
@@ -128,6 +134,9 @@ final class Comparison {
             throw new IllegalArgumentException(
                     "--turns, --storms, --seconds, --sync-ms, --size and --patience must be above 0");
         }
+        if (languages.contains(Language.JAVA)) {
+            throw new IllegalArgumentException("--languages accepts go, python and node; the other parts measure Java");
+        }
         if (share < MIN_SHARE) {
             throw new IllegalArgumentException("--share must be at least " + MIN_SHARE);
         }
@@ -150,7 +159,7 @@ final class Comparison {
         if (parts.contains(Part.DISK)) {
             plan.slowSyncs().check();
         }
-        if (parts.stream().anyMatch(Part::usesTls)) {
+        if (parts.stream().anyMatch(part -> productsOf(part).stream().anyMatch(part::usesTls))) {
             new Certificates(plan.scratch()).create(Servers.VOTERS);
         }
     }

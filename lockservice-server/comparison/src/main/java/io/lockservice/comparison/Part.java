@@ -16,6 +16,7 @@ enum Part {
     FOOTPRINT,
     REGISTRY,
     SCALING,
+    LANGUAGES,
     FILES,
     SESSIONS;
 
@@ -26,12 +27,14 @@ enum Part {
             case STORM -> List.of(Product.LOCKSERVICE, Product.BORINGSSL, Product.ETCD, Product.ZOOKEEPER);
             case HTTP -> List.of(Product.LOCKSERVICE, Product.ETCD, Product.CONSUL);
             case REGISTRY -> List.of(Product.LOCKSERVICE, Product.CONSUL);
+            case LANGUAGES ->
+                List.of(Product.LOCKSERVICE, Product.ETCD, Product.SECURED_LOCKSERVICE, Product.SECURED_ETCD);
             default -> List.of(Product.LOCKSERVICE, Product.ETCD, Product.ZOOKEEPER);
         };
     }
 
-    boolean usesTls() {
-        return this == TLS || this == STORM;
+    boolean usesTls(Product product) {
+        return this == TLS || this == STORM || product.isSecured();
     }
 
     boolean isInManual() {

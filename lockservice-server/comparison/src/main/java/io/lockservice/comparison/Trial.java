@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.comparison.etcd.Etcd;
 import io.lockservice.comparison.http.HttpLock;
 import io.lockservice.comparison.http.HttpProgramme;
+import io.lockservice.comparison.language.LanguageProgramme;
 import io.lockservice.comparison.load.Disk;
 import io.lockservice.comparison.load.Participants;
 import io.lockservice.comparison.lockservice.Cell;
@@ -17,6 +18,7 @@ import io.lockservice.comparison.system.Certificates;
 import io.lockservice.comparison.system.Cluster;
 import io.lockservice.comparison.system.CompilerTime;
 import io.lockservice.comparison.system.Deployment;
+import io.lockservice.comparison.system.Endpoints;
 import io.lockservice.comparison.system.Java;
 import io.lockservice.comparison.system.Servers;
 import io.lockservice.comparison.system.SlowSyncs;
@@ -93,21 +95,21 @@ record Trial(Plan plan, Part part, Product product) {
     }
 
     private Servers servers() throws IOException, InterruptedException {
-        Certificates tls = part.usesTls() ? new Certificates(plan.scratch()) : null;
+        Certificates tls = part.usesTls(product) ? new Certificates(plan.scratch()) : null;
         if (tls != null) {
             // For asking the servers about themselves.
             SSLContext.setDefault(tls.ofClient().context());
         }
         int servers = Servers.VOTERS + (part == Part.SCALING ? OBSERVERS : 0);
         return switch (product) {
-            case LOCKSERVICE ->
+            case LOCKSERVICE, SECURED_LOCKSERVICE ->
                 new Cell(plan.home(), servers, part == Part.REGISTRY ? Cell.Use.REGISTRY : Cell.Use.PLAIN, tls);
             case BORINGSSL -> new Cell(plan.home(), servers, Cell.Use.BORINGSSL, tls);
             case ZOOKEEPER_PORT -> {
                 Cell cell = new Cell(plan.home(), servers, Cell.Use.ZOOKEEPER, tls);
                 yield new CellPort(cell, cell.extraPorts());
             }
-            case ETCD -> new Etcd(Path.of(plan.etcd()), tls);
+            case ETCD, SECURED_ETCD -> new Etcd(Path.of(plan.etcd()), tls);
             case ZOOKEEPER -> new Ensemble(servers, tls);
             case CONSUL -> new Consul(plan.consul());
         };
@@ -142,6 +144,9 @@ record Trial(Plan plan, Part part, Product product) {
                 case FOOTPRINT -> programme.footprint();
                 case REGISTRY -> RegistryProgramme.ofCell(stage, (Cell) servers);
                 case SCALING -> programme.scaling();
+                case LANGUAGES ->
+                    new LanguageProgramme(stage, product, (Endpoints) servers, deployment.tls(), plan.sources())
+                            .run(plan.languages());
                 case FILES -> programme.files();
                 case SESSIONS -> programme.sessions();
             }

@@ -25,12 +25,15 @@ final class Versions {
                         .formatted(settings.turns(), Numbers.text(settings.seconds()), settings.warmPasses())));
         lines.add(
                 switch (product) {
-                    case LOCKSERVICE, BORINGSSL, ZOOKEEPER_PORT -> "lockservice at " + commit(plan.sources());
-                    case ETCD -> rival("etcd", plan.etcd()).replace(" Version:", "");
+                    case LOCKSERVICE, BORINGSSL, ZOOKEEPER_PORT, SECURED_LOCKSERVICE ->
+                        "lockservice at " + commit(plan.sources());
+                    case ETCD, SECURED_ETCD -> rival("etcd", plan.etcd()).replace(" Version:", "");
                     case CONSUL -> rival("consul", plan.consul());
                     case ZOOKEEPER -> "ZooKeeper " + Version.getVersion();
                 });
-        if (product == Product.ETCD && part.usesTls() && !Etcd.hasPortForGrpc(Path.of(plan.etcd()))) {
+        if ((product == Product.ETCD || product == Product.SECURED_ETCD)
+                && part.usesTls(product)
+                && !Etcd.hasPortForGrpc(Path.of(plan.etcd()))) {
             lines.add("this etcd has no separate port for gRPC, which would be faster with TLS");
         }
         if (part == Part.SCALING) {

@@ -7,6 +7,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.lockservice.comparison.system.Certificates;
 import io.lockservice.comparison.system.Client;
 import io.lockservice.comparison.system.Deployment;
+import io.lockservice.comparison.system.Endpoints;
 import io.lockservice.comparison.system.Fleet;
 import io.lockservice.comparison.system.Http;
 import io.lockservice.comparison.system.Ports;
@@ -31,7 +32,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of etcd. */
-public final class Etcd implements Deployment {
+public final class Etcd implements Deployment, Endpoints {
     private static final long PAGE_BYTES = 4096;
 
     /** When a client asks a silent server whether it is alive, the shortest that gRPC allows. Otherwise it stays at a frozen one. */
@@ -94,6 +95,8 @@ public final class Etcd implements Deployment {
                 IntStream.range(0, servers())
                         .mapToObj(i -> name(i) + "=" + url(peers, i))
                         .collect(Collectors.joining(",")),
+                // Nothing compacts the history, so large values could exceed the default of 2 GiB.
+                "--quota-backend-bytes=" + (8L << 30),
                 "--log-level",
                 "warn");
         if (!http.equals(clients)) {
@@ -115,6 +118,32 @@ public final class Etcd implements Deployment {
     /** The ports of the JSON gateway. */
     public List<Integer> httpPorts() {
         return http;
+    }
+
+    @Override
+    public List<String> urls() {
+        return IntStream.range(0, servers()).mapToObj(i -> url(clients, i)).toList();
+    }
+
+    /** etcd takes the name of a user from the certificate. The permission covers the keys from "/" to "0", in Base64. */
+    @Override
+    public void grantAccess() throws IOException {
+        for (String name : List.of("root", Certificates.APPLICATION)) {
+            auth("user/add", "{\"name\":\"%s\",\"options\":{\"no_password\":true}}".formatted(name));
+            auth("role/add", "{\"name\":\"%s\"}".formatted(name));
+            auth(
+                    "role/grant",
+                    "{\"name\":\"%s\",\"perm\":{\"permType\":\"READWRITE\",\"key\":\"Lw==\",\"range_end\":\"MA==\"}}"
+                            .formatted(name));
+            auth("user/grant", "{\"user\":\"%1$s\",\"role\":\"%1$s\"}".formatted(name));
+        }
+        auth("enable", "{}");
+    }
+
+    private void auth(String request, String json) throws IOException {
+        if (Http.post(url(http, 0) + "/v3/auth/" + request, json).isMissingNode()) {
+            throw new IOException("etcd has not accepted " + request + " with " + json);
+        }
     }
 
     private static String name(int index) {
@@ -147,7 +176,7 @@ public final class Etcd implements Deployment {
     }
 
     private JsonNode status(int server) {
-        return Http.post(url(http, server - 1) + "/v3/maintenance/status");
+        return Http.post(url(http, server - 1) + "/v3/maintenance/status", "{}");
     }
 
     /** What the process has in main memory, because Go does not tell what is garbage. */

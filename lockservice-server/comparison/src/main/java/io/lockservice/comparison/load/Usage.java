@@ -96,6 +96,11 @@ public record Usage(
         return servers + clients > 0 ? 100 * (compilers + clientCompilers) / (servers + clients) : 0;
     }
 
+    /** Returns this usage for clients in another process, which has used {@code cpuSeconds}. */
+    public Usage withClients(double cpuSeconds) {
+        return new Usage(seconds, servers, compilers, cpuSeconds, 0, others - cpuSeconds, profile);
+    }
+
     /** What was used since {@code earlier}. */
     public Usage since(Usage earlier) {
         return new Usage(

@@ -6,6 +6,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.comparison.system.Certificates;
 import io.lockservice.comparison.system.Client;
 import io.lockservice.comparison.system.Deployment;
+import io.lockservice.comparison.system.Endpoints;
 import io.lockservice.comparison.system.Fleet;
 import io.lockservice.comparison.system.Http;
 import io.lockservice.comparison.system.Java;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
@@ -30,7 +32,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A cell of lockservice. */
-public final class Cell implements Deployment {
+public final class Cell implements Deployment, Endpoints {
     /** Hundreds of clients that connect at once to servers that have just started need more than the usual ten seconds. */
     private static final long PATIENCE_MS = 60_000;
 
@@ -136,6 +138,38 @@ public final class Cell implements Deployment {
     /** The HTTP ports of the replicas. */
     public List<Integer> httpPorts() {
         return http;
+    }
+
+    @Override
+    public List<String> urls() {
+        return IntStream.range(0, servers()).mapToObj(this::url).toList();
+    }
+
+    @Override
+    public void grantAccess() throws IOException, InterruptedException {
+        Certificates files = Objects.requireNonNull(tls);
+        for (String directory : List.of("/ls/local/languages", "/ls/local/services")) {
+            ProcessBuilder lockctl = new ProcessBuilder(
+                    Java.program("java"),
+                    "-jar",
+                    home.resolve("lib/lockctl.jar").toString(),
+                    "--cell=" + url(0),
+                    "--timeout=60",
+                    "--authority=" + files.authority(),
+                    "--certificate=" + files.certificate(Certificates.CLIENT),
+                    "acl",
+                    "grant",
+                    Certificates.APPLICATION,
+                    "read,write",
+                    directory);
+            if (lockctl.redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                            .redirectError(ProcessBuilder.Redirect.INHERIT)
+                            .start()
+                            .waitFor()
+                    != 0) {
+                throw new IOException("lockctl has not granted access to " + directory + ". The lines above say why");
+            }
+        }
     }
 
     /** Their ports for DNS or for ZooKeeper's clients, according to the cell's {@link Use}. */

@@ -1,6 +1,7 @@
 package io.lockservice.comparison.report;
 
 import io.lockservice.comparison.result.Figure;
+import io.lockservice.comparison.result.Language;
 import io.lockservice.comparison.result.Measurement;
 import io.lockservice.comparison.result.Product;
 import io.lockservice.comparison.result.Subject;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
 public record Report(List<Measurement> measurements) {
     /** The manual's tables, with the machine and the versions. */
     public String tables() {
-        Summary summary = new Summary(measurements);
+        Summary summary = new Summary(measurements, Language.JAVA);
         Double syncMs = summary.of(Product.LOCKSERVICE, Subject.DISK, Figure.SYNC_MS);
         String about = measurements.stream()
                 .flatMap(each -> each.run().about().stream())
@@ -34,12 +35,15 @@ public record Report(List<Measurement> measurements) {
                 .sorted()
                 .toList();
         List<String> titles = Stream.concat(
-                        Stream.of("", "size", "system"), figures.stream().map(Figure::toString))
+                        Stream.of("", "size", "system", "language"),
+                        figures.stream().map(Figure::toString))
                 .toList();
         return Markdown.table(
                 titles,
                 measurements.stream()
-                        .sorted(Comparator.comparing(Measurement::subject).thenComparing(Measurement::product))
+                        .sorted(Comparator.comparing(Measurement::subject)
+                                .thenComparing(Measurement::language)
+                                .thenComparing(Measurement::product))
                         .map(each -> row(each, figures))
                         .toList());
     }
@@ -49,7 +53,8 @@ public record Report(List<Measurement> measurements) {
                         Stream.of(
                                 turn.subject().toString(),
                                 Integer.toString(turn.size()),
-                                turn.product().toString()),
+                                turn.product().toString(),
+                                turn.language().toString()),
                         figures.stream()
                                 .map(figure -> Tables.text(turn.figures().get(figure))))
                 .toList();

@@ -139,5 +139,22 @@ final class Rows {
                     Figure.PER_SECOND),
             new Row("spread over three servers", Subject.WRITES_SPREAD, Figure.PER_SECOND));
 
+    static final List<Row> LANGUAGES = List.of(
+            new Row("locks acquired and released per second, 1 caller", Subject.LOCKS_ALONE, Figure.PER_SECOND),
+            new Row("the same with 64 callers", Subject.LOCKS, Figure.PER_SECOND),
+            new Row("writes of 100 bytes per second, 1 caller", Subject.WRITES_ALONE, Figure.PER_SECOND),
+            new Row("the same with 64 callers", Subject.WRITES, Figure.PER_SECOND),
+            new Row("writes of 200 kB per second, 1 caller", Subject.LARGE_WRITES_ALONE, Figure.PER_SECOND),
+            new Row("the same with 8 callers", Subject.LARGE_WRITES, Figure.PER_SECOND),
+            new Row("reads of 100 bytes per second, 1 caller", Subject.READS_ALONE, Figure.PER_SECOND),
+            new Row("the same with 64 callers", Subject.READS, Figure.PER_SECOND),
+            new Row("reads of 200 kB per second, 1 caller", Subject.LARGE_READS_ALONE, Figure.PER_SECOND),
+            new Row("the same with 8 callers", Subject.LARGE_READS, Figure.PER_SECOND),
+            new Row("lookups of 20 instances per second, 1 caller", Subject.LOOKUPS_ALONE, Figure.PER_SECOND),
+            new Row("the same with 64 callers", Subject.LOOKUPS, Figure.PER_SECOND),
+            new Row("time until a watch has a write of 100 bytes, ms", Subject.WATCHES_ALONE, Figure.P50_MS),
+            new Row("the same with 16 callers", Subject.WATCHES, Figure.P50_MS),
+            new Row("the same with 200 kB and 1 caller", Subject.LARGE_WATCHES_ALONE, Figure.P50_MS));
+
     private Rows() {}
 }

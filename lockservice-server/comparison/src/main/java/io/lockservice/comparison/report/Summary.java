@@ -1,6 +1,7 @@
 package io.lockservice.comparison.report;
 
 import io.lockservice.comparison.result.Figure;
+import io.lockservice.comparison.result.Language;
 import io.lockservice.comparison.result.Measurement;
 import io.lockservice.comparison.result.Product;
 import io.lockservice.comparison.result.Subject;
@@ -10,14 +11,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One figure for all turns with the manual's size. Disturbed turns count too, so that all systems are compared at the same times. */
-record Summary(List<Measurement> measurements) {
+record Summary(List<Measurement> measurements, Language language) {
 
     /** The median or the worst turn, or null if the figure was not measured. A calculated rate stands in for a missing one. */
     @Nullable
     Double of(Product product, Subject subject, Figure figure) {
         double[] sorted = measurements.stream()
                 .filter(each -> each.product() == product && each.subject() == subject && each.size() == subject.size())
-                .filter(each -> each.figures().containsKey(figure))
+                .filter(each -> each.language() == language && each.figures().containsKey(figure))
                 .mapToDouble(each -> each.figures().getOrDefault(figure, 0.0))
                 .sorted()
                 .toArray();

@@ -1,7 +1,10 @@
 package io.lockservice.comparison.report;
 
+import io.lockservice.comparison.result.Figure;
+import io.lockservice.comparison.result.Language;
 import io.lockservice.comparison.result.Product;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +31,35 @@ record Tables(Summary summary) {
                         "ZooKeeper's clients on a cell",
                         comparison(Rows.PORT, List.of(Product.ZOOKEEPER_PORT), List.of(Product.ZOOKEEPER)),
                         "")
-                + section("The registry beside Consul", comparison(Rows.REGISTRY, OWN, List.of(Product.CONSUL)), "");
+                + section("The registry beside Consul", comparison(Rows.REGISTRY, OWN, List.of(Product.CONSUL)), "")
+                + Stream.of(Language.GO, Language.PYTHON, Language.NODE)
+                        .map(each -> section(
+                                "Clients in " + each,
+                                clients(each, Product.LOCKSERVICE, Product.ETCD)
+                                        + clients(each, Product.SECURED_LOCKSERVICE, Product.SECURED_ETCD),
+                                ""))
+                        .collect(Collectors.joining());
+    }
+
+    /** Each figure has the client's CPU time for one operation beside it. */
+    private String clients(Language language, Product own, Product rival) {
+        Summary figures = new Summary(summary.measurements(), language);
+        return table(
+                List.of("", own.toString(), rival.toString(), "ratio", "client's CPU ms", "with etcd", "ratio"),
+                Rows.LANGUAGES.stream()
+                        .map(row -> cells(
+                                row.title(),
+                                Stream.of(
+                                        figures.cell(own, row.subject(), row.figure()),
+                                        figures.cell(rival, row.subject(), row.figure()),
+                                        text(figures.ratio(row, own, List.of(rival))),
+                                        text(figures.of(own, row.subject(), Figure.CLIENT_CPU_MS)),
+                                        text(figures.of(rival, row.subject(), Figure.CLIENT_CPU_MS)),
+                                        text(figures.ratio(
+                                                new Row("", row.subject(), Figure.CLIENT_CPU_MS),
+                                                own,
+                                                List.of(rival))))))
+                        .toList());
     }
 
     private static String section(String title, String tables, String note) {

@@ -9,7 +9,11 @@ public enum Product {
     ZOOKEEPER_PORT("cell's port"),
     /** A cell with {@code tls.engine: boringssl}. */
     BORINGSSL("with BoringSSL"),
-    CONSUL("Consul");
+    CONSUL("Consul"),
+    /** A cell with TLS and ACLs. */
+    SECURED_LOCKSERVICE("secured lockservice"),
+    /** etcd with TLS and authentication. */
+    SECURED_ETCD("secured etcd");
 
     private final String label;
 
@@ -19,7 +23,12 @@ public enum Product {
 
     /** Whether its servers are those of lockservice. */
     public boolean isCell() {
-        return this == LOCKSERVICE || this == ZOOKEEPER_PORT || this == BORINGSSL;
+        return this == LOCKSERVICE || this == ZOOKEEPER_PORT || this == BORINGSSL || this == SECURED_LOCKSERVICE;
+    }
+
+    /** Whether its servers use TLS and ACLs in any part. */
+    public boolean isSecured() {
+        return this == SECURED_LOCKSERVICE || this == SECURED_ETCD;
     }
 
     /** Its name as it is written. */

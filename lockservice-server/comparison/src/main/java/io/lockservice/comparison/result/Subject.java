@@ -58,7 +58,17 @@ public enum Subject {
     WRITES_SPREAD(60),
     FILES(200_000),
     SESSIONS(10_000),
-    LONG_SESSIONS(10_000);
+    LONG_SESSIONS(10_000),
+    READS_ALONE(1),
+    LARGE_READS_ALONE(1),
+    LARGE_READS(8),
+    LARGE_WRITES_ALONE(1),
+    LARGE_WRITES(8),
+    WATCHES_ALONE(1),
+    WATCHES(16),
+    LARGE_WATCHES_ALONE(1),
+    LOOKUPS_ALONE(1),
+    LOOKUPS(64);
 
     private final int size;
 

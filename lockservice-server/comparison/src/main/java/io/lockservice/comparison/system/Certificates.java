@@ -14,8 +14,11 @@ import java.util.List;
 
 /** The files with which all systems use TLS. They are those of {@code lockctl certs}, with keys on the curve P-256. */
 public record Certificates(Path directory) {
-    /** The name that all clients have. */
+    /** The name that all Java clients have. */
     public static final String CLIENT = "operator";
+
+    /** The name of the clients in other languages. It is no operator, so the servers check its permissions. */
+    public static final String APPLICATION = "application";
 
     /** The name of a server. */
     public static String server(int server) {
@@ -24,7 +27,7 @@ public record Certificates(Path directory) {
 
     /** Writes the files for the clients and for this number of servers. */
     public void create(int servers) throws IOException {
-        List<Subject> subjects = new ArrayList<>(List.of(Subject.client(CLIENT)));
+        List<Subject> subjects = new ArrayList<>(List.of(Subject.client(CLIENT), Subject.client(APPLICATION)));
         for (int server = 1; server <= servers; server++) {
             subjects.add(Subject.replica(server, List.of("127.0.0.1")));
         }

@@ -28,9 +28,9 @@ public final class Http {
         return send(HttpRequest.newBuilder(URI.create(url)));
     }
 
-    /** The answer to a POST request with an empty object, or a missing node if there is none. */
-    public static JsonNode post(String url) {
-        return send(HttpRequest.newBuilder(URI.create(url)).POST(HttpRequest.BodyPublishers.ofString("{}")));
+    /** The answer to a POST request, or a missing node if there is none. */
+    public static JsonNode post(String url, String json) {
+        return send(HttpRequest.newBuilder(URI.create(url)).POST(HttpRequest.BodyPublishers.ofString(json)));
     }
 
     private static JsonNode send(HttpRequest.Builder request) {

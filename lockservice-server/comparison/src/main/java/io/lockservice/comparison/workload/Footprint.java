@@ -18,7 +18,8 @@ final class Footprint {
 
     private static final Duration SAMPLE = Duration.ofSeconds(10);
     private static final double MB_PER_KIB = 1_024 / 1e6;
-    private static final Map<String, Figure> STATUS_FIELDS = Map.of("VmRSS:", Figure.RESIDENT_MB, "RssAnon:", Figure.PRIVATE_MB);
+    private static final Map<String, Figure> STATUS_FIELDS =
+            Map.of("VmRSS:", Figure.RESIDENT_MB, "RssAnon:", Figure.PRIVATE_MB);
 
     private Footprint() {}
 
@@ -43,7 +44,12 @@ final class Footprint {
                 String[] words = line.split("\\s+", -1);
                 Figure figure = STATUS_FIELDS.get(words[0]);
                 if (figure != null) {
-                    figures.merge(figure, Long.parseLong(words[1]) * MB_PER_KIB / cluster.servers().size(), Double::sum);
+                    figures.merge(
+                            figure,
+                            Long.parseLong(words[1])
+                                    * MB_PER_KIB
+                                    / cluster.servers().size(),
+                            Double::sum);
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.lockservice.comparison.workload;
 
 import io.lockservice.comparison.report.Numbers;
 import io.lockservice.comparison.result.Figure;
+import io.lockservice.comparison.result.Language;
 import io.lockservice.comparison.result.Measurement;
 import io.lockservice.comparison.result.Product;
 import io.lockservice.comparison.result.Results;
@@ -34,30 +35,36 @@ public final class Journal {
         this.results = results;
     }
 
-    /** Measures something once, if the settings want it. */
+    /** Measures something once with Java's clients, if the settings want it. */
     public void measure(Subject subject, Workload workload) {
+        measure(Language.JAVA, subject, workload);
+    }
+
+    /** Measures something once, if the settings want it. */
+    public void measure(Language language, Subject subject, Workload workload) {
         if (!settings.wants(subject)) {
             return;
         }
+        String what = language == Language.JAVA ? subject.toString() : subject + " from " + language;
         int size = settings.sizeOf(subject);
         try {
             Map<Figure, Double> figures = new TreeMap<>(workload.measure(size));
             Results.read(results)
-                    .with(new Measurement(run, product, subject, size, figures))
+                    .with(new Measurement(run, product, language, subject, size, figures))
                     .write(results);
-            say(subject + ": "
+            say(what + ": "
                     + figures.entrySet().stream()
                             .map(each -> each.getKey() + " " + Numbers.text(each.getValue()))
                             .collect(Collectors.joining(", ")));
         } catch (Exception failure) {
             isComplete = false;
-            say(subject + " was not measured: " + failure);
+            say(what + " was not measured: " + failure);
         }
     }
 
     /** Shows a line, with the seconds since the run began. */
     public void say(String line) {
-        System.out.printf("%5d s  %-14s %s%n", (System.currentTimeMillis() - run.beganMs()) / 1_000, product, line);
+        System.out.printf("%5d s  %-19s %s%n", (System.currentTimeMillis() - run.beganMs()) / 1_000, product, line);
     }
 
     /** Whether no measurement has failed. */

@@ -93,11 +93,15 @@ public record Rates(Site site, Operation operation, int inFlight) {
         Usage before = Usage.now(cluster);
         long beginNanos = System.nanoTime();
         load.accept(times, beginNanos + (long) (seconds * TimeUnit.SECONDS.toNanos(1)));
-        double tookMs = (System.nanoTime() - beginNanos) / NANOS_PER_MS;
-        Usage used = Usage.now(cluster).since(before);
+        double tookSeconds = (System.nanoTime() - beginNanos) / NANOS_PER_MS / MS_PER_SECOND;
+        return of(Usage.now(cluster).since(before), times, tookSeconds);
+    }
+
+    /** Returns the figures of a load that has taken {@code seconds}. The histogram has the nanoseconds of its operations. */
+    public static Map<Figure, Double> of(Usage used, Histogram times, double seconds) {
         Map<Figure, Double> figures = costs(used, times.getTotalCount());
         figures.putAll(times(times));
-        figures.put(Figure.PER_SECOND, times.getTotalCount() * MS_PER_SECOND / tookMs);
+        figures.put(Figure.PER_SECOND, times.getTotalCount() / seconds);
         figures.put(Figure.COMPILING_PERCENT, used.compilingPercent());
         return figures;
     }

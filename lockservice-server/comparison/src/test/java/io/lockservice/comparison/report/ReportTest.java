@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.comparison.result.Figure;
+import io.lockservice.comparison.result.Language;
 import io.lockservice.comparison.result.Measurement;
 import io.lockservice.comparison.result.Product;
 import io.lockservice.comparison.result.Run;
@@ -93,10 +94,32 @@ final class ReportTest {
 
     @Test
     void otherSizesAreOnlyInTheDetails() {
-        Report report = new Report(
-                List.of(new Measurement(RUN, Product.ETCD, Subject.LOCKS, 5, Map.of(Figure.PER_SECOND, 77.0))));
+        Report report = new Report(List.of(
+                new Measurement(RUN, Product.ETCD, Language.JAVA, Subject.LOCKS, 5, Map.of(Figure.PER_SECOND, 77.0))));
         assertFalse(report.tables().contains("|"));
-        assertTrue(report.details().contains("| locks | 5 | etcd | 77 |"));
+        assertTrue(report.details().contains("| locks | 5 | etcd | Java | 77 |"));
+    }
+
+    @Test
+    void eachLanguageHasItsOwnTableWithTheCpuTimeOfItsClients() {
+        rates(Product.LOCKSERVICE, Subject.LOCKS, 9_000);
+        all.add(new Measurement(
+                RUN,
+                Product.LOCKSERVICE,
+                Language.GO,
+                Subject.LOCKS,
+                64,
+                Map.of(Figure.PER_SECOND, 600.0, Figure.CLIENT_CPU_MS, 2.0)));
+        all.add(new Measurement(
+                RUN,
+                Product.ETCD,
+                Language.GO,
+                Subject.LOCKS,
+                64,
+                Map.of(Figure.PER_SECOND, 200.0, Figure.CLIENT_CPU_MS, 1.0)));
+        assertHas("| the same with 64 clients | 9,000 | | | |\n");
+        assertHas("| the same with 64 callers | 600 | 200 | 3 | 2 | 1 | 0.5 |\n");
+        assertFalse(new Report(all).tables().contains("Python"));
     }
 
     private void rates(Product product, Subject subject, double... rates) {
@@ -106,7 +129,7 @@ final class ReportTest {
     }
 
     private void add(Product product, Subject subject, Map<Figure, Double> figures) {
-        all.add(new Measurement(RUN, product, subject, subject.size(), figures));
+        all.add(new Measurement(RUN, product, Language.JAVA, subject, subject.size(), figures));
     }
 
     private void assertHas(String part) {

@@ -27,8 +27,18 @@ final class ResultsTest {
                 first.with(turn(2, Product.LOCKSERVICE)).measurements());
     }
 
+    @Test
+    void aLaterRunKeepsOtherLanguages() {
+        List<Measurement> both = List.of(turn(1, Product.ETCD), turn(2, Product.ETCD, Language.GO));
+        assertEquals(both, new Results(both.subList(0, 1)).with(both.get(1)).measurements());
+    }
+
     private static Measurement turn(int run, Product product) {
+        return turn(run, product, Language.JAVA);
+    }
+
+    private static Measurement turn(int run, Product product, Language language) {
         return new Measurement(
-                new Run(run, List.of("2 cores")), product, Subject.LOCKS, 64, Map.of(Figure.P99_MS, 1.5));
+                new Run(run, List.of("2 cores")), product, language, Subject.LOCKS, 64, Map.of(Figure.P99_MS, 1.5));
     }
 }
