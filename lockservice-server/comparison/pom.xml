@@ -20,7 +20,8 @@
     <runnable.main>io.lockservice.comparison.Main</runnable.main>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <jetcd.version>0.8.8</jetcd.version>
+    <!-- 0.8.8 is built for Vert.x 4, and fails at its first call with Vert.x 5. -->
+    <jetcd.version>0.8.7</jetcd.version>
   </properties>
 
   <!-- The versions that jetcd needs; other libraries ask for older ones. -->
