@@ -53,6 +53,7 @@ record Trial(Plan plan, Part part, Product product) {
             "-Xms1500m",
             "-Xmx3500m",
             "-XX:+AlwaysPreTouch",
+            "--enable-native-access=ALL-UNNAMED",
             CompilerTime.KEEP_THREADS,
             // The clients of a fleet stand for separate programs, so none may resume the TLS session of another.
             "-Dio.netty.handler.ssl.openssl.sessionCacheClient=false",

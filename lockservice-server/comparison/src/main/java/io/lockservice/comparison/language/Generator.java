@@ -45,6 +45,12 @@ record Generator(Language language, Process process) {
                         .start());
     }
 
+    /** Lets the generator exit while the servers still run. Otherwise its clients would report their failure. */
+    void stop() throws IOException, InterruptedException {
+        process.getOutputStream().close();
+        process.waitFor();
+    }
+
     Map<Figure, Double> measure(Cluster cluster, Load load, int callers, double seconds) throws IOException {
         Usage before = Usage.now(cluster);
         long[] nanos = run(load, callers, seconds);

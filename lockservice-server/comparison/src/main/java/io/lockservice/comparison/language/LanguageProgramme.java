@@ -59,5 +59,8 @@ public record LanguageProgramme(
                 }
             }
         });
+        for (Generator generator : generators) {
+            generator.stop();
+        }
     }
 }
