@@ -1,5 +1,6 @@
 package io.lockservice.client.observe;
 
+import io.lockservice.client.internal.log.JvmExit;
 import io.lockservice.client.internal.log.PlainLog;
 import io.vertx.core.Future;
 import java.util.concurrent.Callable;
@@ -78,6 +79,10 @@ public final class UserCode {
      * therefore must not wait for the thread.
      */
     public static boolean isExiting(Thread thread) {
+        // Taking a stack trace pauses the thread, which may be a leader that is handing over.
+        if (!JvmExit.hasBegun()) {
+            return false;
+        }
         for (StackTraceElement frame : thread.getStackTrace()) {
             if (frame.getClassName().equals("java.lang.Runtime")
                     && frame.getMethodName().equals("exit")) {

@@ -155,9 +155,7 @@ public final class WatchedLoop implements Loop {
     /** Returns whether a task has called {@link System#exit}. No other task ever runs after that. */
     public boolean isExiting() {
         Thread last = thread;
-        // Check the thread's state first, because a stack trace pauses the whole JVM, and a slow close calls this
-        // method often. A thread in System.exit() is waiting for the shutdown hooks, so it is not runnable.
-        return last != null && last.getState() != Thread.State.RUNNABLE && UserCode.isExiting(last);
+        return last != null && UserCode.isExiting(last);
     }
 
     private boolean isWithinTask() {

@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * error if the logger has only file handlers. This class is thread-safe.
  */
 final class ExitLog {
-    private static final Thread NO_HOOK = new Thread(null, () -> {}, "never started", 0, false);
-
     private static final String CLIENT = "io.lockservice";
 
     /** The remembered level and handlers of each logger, by the logger's name. */
@@ -49,7 +47,7 @@ final class ExitLog {
         // Read the handlers before checking for the exit, because the exit may start between the two steps.
         Route current = routeOf(logger);
         // Other log managers, such as that of Quarkus, keep their handlers during the exit.
-        if (isExiting() && LogManager.getLogManager().getClass() == LogManager.class) {
+        if (JvmExit.hasBegun() && LogManager.getLogManager().getClass() == LogManager.class) {
             return false;
         }
         ROUTES.put(logger.getName(), current);
@@ -92,13 +90,5 @@ final class ExitLog {
             handlers.addAll(List.of(each.getHandlers()));
         }
         return new Route(minLevel == null ? Level.INFO : minLevel, handlers);
-    }
-
-    private static boolean isExiting() {
-        try {
-            return Runtime.getRuntime().removeShutdownHook(NO_HOOK);
-        } catch (IllegalStateException exiting) {
-            return true;
-        }
     }
 }
