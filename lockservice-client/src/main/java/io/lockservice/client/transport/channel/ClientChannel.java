@@ -7,6 +7,7 @@ import io.lockservice.client.transport.NotSentException;
 import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -211,13 +212,13 @@ final class ClientChannel implements Wire.Listener {
     }
 
     @Override
-    public void message(byte[] utf8) {
+    public void message(Buffer utf8) {
         if (isEnded) {
             return;
         }
         try {
             switch (reader.read(utf8)) {
-                case Incoming.Reply reply -> reply(reply, utf8.length);
+                case Incoming.Reply reply -> reply(reply, utf8.length());
                 case Incoming.Credit credit -> credit(credit);
                 case Incoming.Hello hello -> hello(hello);
                 case Incoming.Drain _ -> owner.draining(this);

@@ -18,19 +18,28 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  */
 final class IncomingReader {
-    private static final JsonFactory JSON = new JsonFactory();
+    /** Jackson would otherwise accept UTF-16 as well. */
+    private static final JsonFactory JSON =
+            JsonFactory.builder().disable(JsonFactory.Feature.CHARSET_DETECTION).build();
+
+    /** A parser is replaced after this many bytes, because it remembers every field name that it has read. */
+    private static final long BYTES_PER_PARSER = 256 * 1024;
+
     private static final int FIRST_ERROR_STATUS = 400;
+
+    private MessageStream stream = new MessageStream();
+
+    /** Reads many messages, because creating a parser costs more than parsing a typical response. */
+    private @Nullable JsonParser streamParser;
 
     /** The headers of the last response that had an object in the field {@code common}, or null before the first one. */
     private @Nullable MultiMap remembered;
 
-    /** Returns the message in these bytes. */
-    Incoming read(byte[] utf8) throws ProtocolException {
-        // Jackson would accept UTF-16 as well.
-        expect(utf8.length > 1 && utf8[0] == '{' && utf8[1] != 0);
-        Message message = new Message(utf8);
-        try (JsonParser parser = JSON.createParser(utf8)) {
-            message.object(parser);
+    /** Returns the message in these bytes. After an exception, the reader must not be used again. */
+    Incoming read(Buffer utf8) throws ProtocolException {
+        Message message = new Message();
+        try {
+            message.object(parserOf(utf8));
         } catch (JsonProcessingException e) {
             throw new ProtocolException("an invalid message: " + e.getOriginalMessage());
         } catch (IOException e) {
@@ -39,9 +48,21 @@ final class IncomingReader {
         return message.result();
     }
 
+    private JsonParser parserOf(Buffer utf8) throws IOException {
+        if (streamParser != null && stream.offset() > BYTES_PER_PARSER) {
+            streamParser.close();
+            streamParser = null;
+            stream = new MessageStream();
+        }
+        stream.next(utf8);
+        if (streamParser == null) {
+            streamParser = JSON.createParser(stream);
+        }
+        return streamParser;
+    }
+
     /** Collects the fields of one message. */
     private final class Message {
-        private final byte[] utf8;
         private final MultiMap headers = MultiMap.caseInsensitiveMultiMap();
         private @Nullable Incoming controlMessage;
         private long id;
@@ -50,10 +71,6 @@ final class IncomingReader {
         private @Nullable JsonNode json;
         private boolean more;
 
-        Message(byte[] utf8) {
-            this.utf8 = utf8;
-        }
-
         void object(JsonParser parser) throws IOException, ProtocolException {
             expect(parser.nextToken() == JsonToken.START_OBJECT);
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
@@ -61,7 +78,8 @@ final class IncomingReader {
                 JsonToken value = parser.nextToken();
                 field(name, value, parser);
             }
-            expect(parser.currentToken() == JsonToken.END_OBJECT && parser.nextToken() == null);
+            expect(parser.currentToken() == JsonToken.END_OBJECT
+                    && stream.isBlankAfter(parser.currentLocation().getByteOffset()));
         }
 
         private void field(String name, JsonToken value, JsonParser parser) throws IOException, ProtocolException {
@@ -93,10 +111,9 @@ final class IncomingReader {
 
         /** Parses the body, and also keeps its bytes unchanged. */
         private void jsonBody(JsonParser parser) throws IOException {
-            int start = (int) parser.currentTokenLocation().getByteOffset();
+            long start = parser.currentTokenLocation().getByteOffset();
             json = JsonTree.value(parser);
-            int end = (int) parser.currentLocation().getByteOffset();
-            body = Buffer.buffer(end - start).appendBytes(utf8, start, end - start);
+            body = stream.copy(start, parser.currentLocation().getByteOffset());
         }
 
         Incoming result() throws ProtocolException {

@@ -144,7 +144,7 @@ final class WebSocketDialer implements Dialer {
                 listener.protocolViolation("a message of more than " + ClientChannel.MAX_MESSAGE_BYTES + " bytes");
             } else if (frame.isFinal()) {
                 partial = null;
-                listener.message(message.getBytes());
+                listener.message(message);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.lockservice.client.transport.channel;
 
+import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
 /** An open WebSocket. After it was closed, messages are dropped. */
@@ -37,7 +38,7 @@ interface Wire {
         void frameReceived();
 
         /** A text message arrived. */
-        void message(byte[] utf8);
+        void message(Buffer utf8);
 
         /** Something arrived that the protocol does not allow. */
         void protocolViolation(String what);

@@ -3,6 +3,7 @@ package io.lockservice.client.transport.channel;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ final class FakeWire implements Dialer, Wire {
 
     void say(String message) {
         listener().frameReceived();
-        listener().message(message.getBytes(StandardCharsets.UTF_8));
+        listener().message(Buffer.buffer(message));
     }
 
     /** The messages received, as JSON, without credits. */

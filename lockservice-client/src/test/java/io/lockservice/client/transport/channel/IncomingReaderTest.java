@@ -3,6 +3,7 @@ package io.lockservice.client.transport.channel;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class IncomingReaderTest {
     private static Incoming read(String message) throws ProtocolException {
-        return new IncomingReader().read(message.getBytes(StandardCharsets.UTF_8));
+        return new IncomingReader().read(Buffer.buffer(message));
     }
 
     @ParameterizedTest
@@ -46,6 +47,21 @@ class IncomingReaderTest {
                 read("{\"problem\":{\"code\":\"bad-request\",\"extra\":{\"detail\":\"x\"},\"detail\":\"no\"}}"));
     }
 
+    /** The messages are longer and shorter than the parser's buffer, and together they outlast several parsers. */
+    @Test
+    void oneReaderReadsMessagesOfAnyLength() throws ProtocolException {
+        IncomingReader reader = new IncomingReader();
+        for (int i = 1; i <= 200; i++) {
+            String body = "{\"field" + i + "\":\"" + "\u20ac".repeat(i * 997 % 7_000) + "\"}";
+            String padding = " ".repeat(i % 3 * 4_500);
+            Incoming.Reply reply =
+                    (Incoming.Reply) reader.read(Buffer.buffer("{\"id\":" + i + ",\"body\":" + body + "}" + padding));
+            assertEquals(i, reply.id());
+            assertEquals(body, String.valueOf(reply.body()));
+            assertEquals(body, String.valueOf(reply.json()));
+        }
+    }
+
     @Test
     void theBodyIsParsedWithTheMessage() throws ProtocolException {
         Incoming.Reply reply = (Incoming.Reply) read("{\"id\":2,\"status\":409,\"body\":{\"code\":\"lock-held\"}}");
@@ -65,8 +81,7 @@ class IncomingReaderTest {
 
     private static String headers(IncomingReader reader, String fields) throws ProtocolException {
         String message = "{'id':2,'status':200," + fields + "}";
-        Incoming.Reply reply =
-                (Incoming.Reply) reader.read(message.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+        Incoming.Reply reply = (Incoming.Reply) reader.read(Buffer.buffer(message.replace('\'', '"')));
         return reply.headers().entries().stream()
                 .map(each -> each.getKey() + "=" + each.getValue())
                 .collect(Collectors.joining(" "));
@@ -75,6 +90,10 @@ class IncomingReaderTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "",
+                "{\"credit\":1",
+                "{\"credit\":1}{\"credit\":1}",
+                "{\"credit\":1} x",
                 "{\"id\":2,\"common\":true}",
                 "{\"id\":2,\"common\":[]}",
                 "{\"hello\":{\"windowBytes\":32767,\"maxRequests\":1024}}",
@@ -93,9 +112,9 @@ class IncomingReaderTest {
     @Test
     void takesUtf8Only() {
         byte[] utf16 = "{\"credit\":1}".getBytes(StandardCharsets.UTF_16LE);
-        assertThrows(ProtocolException.class, () -> new IncomingReader().read(utf16));
+        assertThrows(ProtocolException.class, () -> new IncomingReader().read(Buffer.buffer(utf16)));
         byte[] broken = "{\"id\":2,\"body\":\"x\"}".getBytes(StandardCharsets.ISO_8859_1);
         broken[broken.length - 3] = (byte) 0xff;
-        assertThrows(ProtocolException.class, () -> new IncomingReader().read(broken));
+        assertThrows(ProtocolException.class, () -> new IncomingReader().read(Buffer.buffer(broken)));
     }
 }

@@ -119,7 +119,7 @@ final class VirtualProxy implements Dialer {
 
         private void say(JsonObject message) {
             listener.frameReceived();
-            listener.message(message.toBuffer().getBytes());
+            listener.message(message.toBuffer());
         }
 
         /** Even a replica that hangs answers, as a proxy may do for it. So no ping helps the client. */
