@@ -8,8 +8,8 @@ import io.lockservice.leader.step.Deadlines;
 import io.lockservice.leader.step.Duty;
 import io.lockservice.leader.step.Proposals;
 import io.lockservice.leader.step.StepBudget;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Runs the lock-delays (Burrows, section 2.4). Whether a lock is delayed is replicated, but the remaining time is not.
@@ -24,7 +24,9 @@ public final class LockDelays implements Duty {
     private final StateMachine state;
     private final StepBudget.Share share;
     private final Deadlines<Delayed> deadlines = new Deadlines<>();
-    private final Map<Long, Long> endNanos = new HashMap<>();
+
+    /** By token. A hash table would double its size in the same step as the one in {@link #deadlines}. */
+    private final Map<Long, Long> endNanos = new TreeMap<>();
 
     private record Delayed(Name name, long token) {}
 
