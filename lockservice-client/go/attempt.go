@@ -102,7 +102,7 @@ func (a *attempt) isTimedOut() bool {
 }
 
 func (a *attempt) isRefusedAs(code string) bool {
-	return errors.Is(a.err, &Error{Code: code})
+	return a.err != nil && errors.Is(a.err, &Error{Code: code})
 }
 
 func (a *attempt) metOverload() bool {

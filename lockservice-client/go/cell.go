@@ -66,14 +66,15 @@ type turns chan struct{}
 
 // take returns false if the context ends or the time is over first. Otherwise the caller must give the turn back.
 func (t turns) take(ctx context.Context, limit time.Duration) bool {
-	limited, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
+	timer := time.NewTimer(limit)
+	defer timer.Stop()
 	select {
 	case t <- struct{}{}:
 		return true
-	case <-limited.Done():
-		return false
+	case <-timer.C:
+	case <-ctx.Done():
 	}
+	return false
 }
 
 func (t turns) giveBack() {
@@ -271,7 +272,7 @@ func prepare(r Request) (*http.Request, error) {
 		}
 		header.Set("Content-Type", "application/json")
 	}
-	if !strings.HasPrefix(r.Path, "/") || !tokenForm.MatchString(r.Path) {
+	if !strings.HasPrefix(r.Path, "/") || !isASCII(r.Path, '!') {
 		return nil, fmt.Errorf("lockservice: %q is not a path; write it as /v1/..., with percent-encoding", r.Path)
 	}
 	request, err := http.NewRequest(strings.ToUpper(r.Method), "http://replica"+r.Path, bytes.NewReader(body))

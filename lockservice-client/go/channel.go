@@ -10,10 +10,12 @@ import (
 	"io"
 	"net/http"
 	"regexp"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+	"unicode"
 )
 
 // A larger body goes by plain HTTP, so that it holds up no keep-alive on a thin line.
@@ -28,8 +30,6 @@ var (
 	errRetired   = errors.New("the channel takes no more requests")
 
 	keepAlivePath = regexp.MustCompile(`^/v1/sessions/[^/?]+/keepalive$`)
-	// Any other header may mean something else on a channel.
-	channelHeader = regexp.MustCompile(`^(Lockservice-[\w-]+|If-(None-)?Match|Idempotency-Key|Accept|Content-Type)$`)
 )
 
 func isKeepAlive(request *http.Request) bool {
@@ -37,10 +37,8 @@ func isKeepAlive(request *http.Request) bool {
 }
 
 func suitsChannel(request *http.Request) bool {
-	isUnusual := func(letter rune) bool { return letter < ' ' || letter > '~' }
 	for name, values := range request.Header {
-		if len(values) != 1 || values[0] == "" ||
-			!channelHeader.MatchString(name) || strings.IndexFunc(values[0], isUnusual) >= 0 {
+		if len(values) != 1 || !isChannelHeader(name) || !isASCII(values[0], ' ') {
 			return false
 		}
 	}
@@ -48,27 +46,62 @@ func suitsChannel(request *http.Request) bool {
 		strings.HasPrefix(request.URL.Path, "/v1/") && !strings.Contains(request.URL.RawQuery, "push=")
 }
 
-type channelLimits struct{ WindowBytes, MaxRequests int }
-
-// A message has the fields of both directions.
-type message struct {
-	ID      int64             `json:"id,omitempty"`
-	Method  string            `json:"method,omitempty"`
-	Path    string            `json:"path,omitempty"`
-	Status  int               `json:"status,omitempty"`
-	Headers map[string]string `json:"headers,omitempty"`
-	Body    []byte            `json:"-"`
-	Base64  []byte            `json:"base64,omitempty"`
-	More    bool              `json:"more,omitempty"`
-	Cancel  int64             `json:"cancel,omitempty"`
-	Credit  int               `json:"credit,omitempty"`
-	Drain   bool              `json:"drain,omitempty"`
-	Hello   *channelLimits    `json:"hello,omitempty"`
+// isChannelHeader rejects all headers that may mean something else on a channel.
+func isChannelHeader(name string) bool {
+	switch name {
+	case "If-Match", "If-None-Match", "Idempotency-Key", "Accept", "Content-Type", "Prefer":
+		return true
+	}
+	return strings.HasPrefix(name, "Lockservice-") && strings.IndexFunc(name, isUnusualInName) < 0
 }
 
-func (m message) text() []byte {
-	text, _ := json.Marshal(m)
-	return text
+func isUnusualInName(letter rune) bool {
+	return letter != '-' && (letter > unicode.MaxASCII || !unicode.IsLetter(letter) && !unicode.IsDigit(letter))
+}
+
+// isASCII reports whether the text is not empty, and has only the characters from lowest to '~'.
+func isASCII(text string, lowest byte) bool {
+	for i := 0; i < len(text); i++ {
+		if text[i] < lowest || text[i] > '~' {
+			return false
+		}
+	}
+	return text != ""
+}
+
+type channelLimits struct{ WindowBytes, MaxRequests int }
+
+// A message is one from the replica.
+type message struct {
+	ID      int64
+	Status  int
+	Headers map[string]string
+	// Body is part of the text that was parsed.
+	Body   []byte `json:"-"`
+	Base64 []byte
+	More   bool
+	Credit int
+	Drain  bool
+	Hello  *channelLimits
+}
+
+// encode returns the message for a request that suits the channel. All its strings are printable ASCII, for which the
+// quoting of Go and of JSON is the same.
+func encode(id int64, request *http.Request) []byte {
+	text := strconv.AppendInt(append(make([]byte, 0, 512), `{"id":`...), id, 10)
+	text = strconv.AppendQuote(append(text, `,"method":`...), request.Method)
+	text = strconv.AppendQuote(append(text, `,"path":`...), request.URL.RequestURI())
+	text = append(text, `,"headers":{`...)
+	for name, values := range request.Header {
+		text = append(strconv.AppendQuote(append(strconv.AppendQuote(text, name), ':'), values[0]), ',')
+	}
+	text = append(bytes.TrimSuffix(text, []byte(",")), '}')
+	if request.ContentLength > 0 {
+		reader, _ := request.GetBody()
+		body, _ := io.ReadAll(reader)
+		text = append(append(append(text, `,"base64":"`...), base64.StdEncoding.EncodeToString(body)...), '"')
+	}
+	return append(text, '}')
 }
 
 // parse cuts the body out first, because reading it as JSON would be the client's main cost.
@@ -77,10 +110,12 @@ func parse(text []byte) (m message, err error) {
 		text, m.Body = append(head, '}'), bytes.TrimSuffix(body, []byte("}"))
 	} else if head, rest, hasChunk := bytes.Cut(text, []byte(`,"base64":"`)); hasChunk {
 		chunk, tail, _ := bytes.Cut(rest, []byte(`"`))
-		if m.Base64, err = base64.StdEncoding.DecodeString(string(chunk)); err != nil {
+		m.Base64 = make([]byte, base64.StdEncoding.DecodedLen(len(chunk)))
+		length, err := base64.StdEncoding.Decode(m.Base64, chunk)
+		if err != nil {
 			return m, err
 		}
-		text = append(head, tail...)
+		text, m.Base64 = append(head, tail...), m.Base64[:length]
 	}
 	err = json.Unmarshal(text, &m)
 	return m, err
@@ -94,6 +129,7 @@ func isCounted(id int64) bool {
 
 type pendingReply struct {
 	Response
+	chunks    [][]byte
 	done      chan error
 	lastPart  time.Time
 	slowParts int
@@ -159,7 +195,7 @@ func (c *channel) exchange(a *attempt, request *http.Request) (*Response, error)
 		// A keep-alive that is due must not wait behind a long reply on a thin line.
 		return nil, errNeedsHTTP
 	}
-	reply := &pendingReply{Response: Response{Header: http.Header{}, Body: []byte{}}, done: make(chan error, 1)}
+	reply := &pendingReply{Response: Response{Header: http.Header{}}, done: make(chan error, 1)}
 	id, err := c.send(request, reply)
 	if err != nil {
 		return nil, err
@@ -178,7 +214,7 @@ func (c *channel) exchange(a *attempt, request *http.Request) (*Response, error)
 		defer c.mutex.Unlock()
 		c.isRetired = c.isRetired || a.delay() >= c.timeout && c.heard.get().Before(a.started)
 		if c.pending[id] != nil {
-			c.socket.send(textFrame, message{Cancel: id}.text())
+			c.socket.send(textFrame, fmt.Appendf(nil, `{"cancel":%d}`, id))
 			c.end(id, nil)
 		}
 		return nil, request.Context().Err()
@@ -186,32 +222,26 @@ func (c *channel) exchange(a *attempt, request *http.Request) (*Response, error)
 }
 
 func (c *channel) send(request *http.Request, reply *pendingReply) (id int64, err error) {
-	m := message{Method: request.Method, Path: request.URL.RequestURI(), Headers: map[string]string{}}
-	for name, values := range request.Header {
-		m.Headers[name] = values[0]
-	}
-	body, _ := request.GetBody()
-	m.Base64, _ = io.ReadAll(body)
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.lastID += 2
-	if m.ID = c.lastID; isKeepAlive(request) {
-		m.ID++
+	if id = c.lastID; isKeepAlive(request) {
+		id++
 	}
-	text := m.text()
+	text := encode(id, request)
 	isFull := c.requests >= c.limits.MaxRequests || c.sentBytes+len(text) > c.limits.WindowBytes
 	switch {
 	case c.isRetired:
 		return 0, errRetired
-	case len(text) > largestMessage || isCounted(m.ID) && isFull:
+	case len(text) > largestMessage || isCounted(id) && isFull:
 		return 0, errNeedsHTTP
-	case isCounted(m.ID):
+	case isCounted(id):
 		c.requests, c.sentBytes = c.requests+1, c.sentBytes+len(text)
 	}
 	c.idle.Stop()
-	c.pending[m.ID] = reply
+	c.pending[id] = reply
 	c.socket.send(textFrame, text)
-	return m.ID, nil
+	return id, nil
 }
 
 func (c *channel) end(id int64, err error) {
@@ -253,7 +283,7 @@ func (c *channel) take(m message, size int) {
 		c.readBytes += size
 	}
 	if c.readBytes >= c.limits.WindowBytes/8 {
-		c.socket.send(textFrame, message{Credit: c.readBytes}.text())
+		c.socket.send(textFrame, fmt.Appendf(nil, `{"credit":%d}`, c.readBytes))
 		c.readBytes = 0
 	}
 	reply := c.pending[m.ID]
@@ -274,7 +304,8 @@ func (c *channel) take(m message, size int) {
 	for name, value := range m.Headers {
 		reply.Header.Set(name, value)
 	}
-	if reply.Body = append(append(reply.Body, m.Body...), m.Base64...); !m.More {
+	if reply.chunks = append(reply.chunks, m.Base64); !m.More {
+		reply.Body = bytes.Join(append(reply.chunks, m.Body), nil)
 		c.end(m.ID, nil)
 	}
 }

@@ -59,6 +59,7 @@ func (c *Client) Write(ctx context.Context, name string, content []byte, options
 		return "", err
 	}
 	put := Request{Method: "PUT", Path: path + "?parents=true", Body: content, Header: conditions(options)}
+	put.Header.Set("Prefer", "return=minimal")
 	response, err := c.Do(ctx, put)
 	if err != nil {
 		return "", err
@@ -139,5 +140,12 @@ func (c *Client) Watch(ctx context.Context, name string, changed func(*File) err
 		}
 		return file, err
 	}
-	return (&watch[*File]{client: c, path: "/v1/events?name=" + escape(name), read: read}).run(ctx, name, changed)
+	snapshot := func(file *File) any {
+		if file == nil {
+			return false
+		}
+		return [2]string{file.Version, string(file.Content)}
+	}
+	w := &watch[*File]{client: c, path: "/v1/events?name=" + escape(name), read: read, snapshot: snapshot}
+	return w.run(ctx, name, changed)
 }

@@ -17,6 +17,8 @@ const (
 	longestWait = 20 * time.Second
 	// Over plain HTTP, a waiting keep-alive takes a connection. Further sessions wait here, unless they are in a queue.
 	maxWaiting = 64
+	// The first keep-alive waits this long, unless the session enters a queue. A short hold then needs none.
+	firstKeepAlive = 50 * time.Millisecond
 	// A timer does not count the time of a suspension, so a session looks at the clocks this often.
 	lookEvery = 250 * time.Millisecond
 	// A new leader of the cell gives each session a new lease, so a session can outlive its lease here.
@@ -295,6 +297,7 @@ func (s *Session) Do(ctx context.Context, r Request) (*Response, error) {
 func (s *Session) keepAlive() {
 	options := s.client.cell.options
 	var ack int64
+	s.putOff(shorter(firstKeepAlive, s.spare()))
 	for failures := 0; s.kept.Err() == nil; {
 		r := Request{Method: "POST", Path: "/v1/sessions/" + s.ID + "/keepalive", timeout: options.Lease}
 		var counted int32

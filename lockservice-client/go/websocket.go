@@ -38,6 +38,8 @@ const maxCloseTime = 100 * time.Millisecond
 type webSocket struct {
 	conn   net.Conn
 	reader *bufio.Reader
+	// message is the buffer that each read reuses.
+	message []byte
 	// lastPart is when a part of a long reply has come. It is unset between two replies.
 	lastPart instant
 
@@ -111,8 +113,10 @@ func (w *webSocket) queue(kind byte, payload []byte) {
 		w.unsent = binary.BigEndian.AppendUint16(append(w.unsent, finalBit|kind, maskBit|longLength), uint16(len(payload)))
 	}
 	w.unsent = append(w.unsent, mask...)
-	for i, each := range payload {
-		w.unsent = append(w.unsent, each^mask[i%4])
+	start := len(w.unsent)
+	w.unsent = append(w.unsent, payload...)
+	for i := range payload {
+		w.unsent[start+i] ^= mask[i%4]
 	}
 	if !w.isWriting {
 		w.isWriting = true
@@ -137,13 +141,14 @@ func (w *webSocket) write() {
 	}
 }
 
-// read returns the next message, and answers pings meanwhile.
-func (w *webSocket) read() (message []byte, err error) {
-	for {
-		first, payload, err := w.readFrame()
+// read returns the next message, and answers pings meanwhile. The message is valid only until the next read.
+func (w *webSocket) read() ([]byte, error) {
+	for length := 0; ; {
+		first, err := w.readFrame(length)
 		if err != nil {
 			return nil, err
 		}
+		payload := w.message[length:]
 		switch first &^ finalBit {
 		case pingFrame:
 			w.send(pongFrame, payload)
@@ -154,10 +159,10 @@ func (w *webSocket) read() (message []byte, err error) {
 			}
 			return nil, fmt.Errorf("%q", payload[2:])
 		default:
-			if message = append(message, payload...); len(message) > largestMessage {
+			if length = len(w.message); length > largestMessage {
 				return nil, errNoChannel
 			} else if first&finalBit != 0 {
-				return message, nil
+				return w.message, nil
 			}
 		}
 	}
@@ -165,23 +170,24 @@ func (w *webSocket) read() (message []byte, err error) {
 
 var errNoChannel = errors.New("the peer violated the protocol; check the proxy, or set NoChannel")
 
-func (w *webSocket) readFrame() (first byte, payload []byte, err error) {
+// readFrame puts the payload into the message buffer, at start.
+func (w *webSocket) readFrame(start int) (first byte, err error) {
 	var head [4]byte
 	_, err = io.ReadFull(w.reader, head[:2])
 	length := int(head[1])
 	if length > longLength {
-		return 0, nil, errNoChannel
+		return 0, errNoChannel
 	} else if length == longLength {
 		_, err = io.ReadFull(w.reader, head[2:])
 		length = int(binary.BigEndian.Uint16(head[2:]))
 	}
-	payload = make([]byte, length)
-	for rest := payload; err == nil && len(rest) > 0; {
+	w.message = append(w.message[:start], make([]byte, length)...)
+	for rest := w.message[start:]; err == nil && len(rest) > 0; {
 		var count int
 		count, err = w.reader.Read(rest)
 		if rest = rest[count:]; len(rest) > 0 {
 			w.lastPart.stamp()
 		}
 	}
-	return head[0], payload, err
+	return head[0], err
 }
