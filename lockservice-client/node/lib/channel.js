@@ -25,10 +25,20 @@ const SLOW_PART_MS = 100;
 const isKeepAlive = ({ method, path }) => method === 'POST' && /^\/v1\/sessions\/[^/?]+\/keepalive$/.test(path);
 
 /** Any other header may mean something else on a channel. */
-const HEADER = /^(lockservice-[\w-]+|if-(none-)?match|idempotency-key|accept|content-type)$/;
+const HEADER = /^(lockservice-[\w-]+|if-(none-)?match|idempotency-key|accept|content-type|prefer)$/;
 
-/** It is the last field of a reply. Its bytes are taken as they are, because JSON.parse rounds large numbers. */
-const BODY = ',"body":';
+const BODY = Buffer.from(',"body":');
+
+/**
+ * Cuts out the body, which is the last field, before it parses the rest. The caller gets its bytes as they are, because JSON.parse
+ * rounds large numbers.
+ * @param {Buffer} text
+ */
+function parse(text) {
+    const at = text.indexOf(BODY);
+    if (at < 0) return { message: JSON.parse(text.toString()) };
+    return { message: JSON.parse(`${text.toString('utf8', 0, at)}}`), body: text.subarray(at + BODY.length, -1) };
+}
 
 /** @param {Request} request */
 function suitsChannel({ method, path, headers, body }) {
@@ -146,7 +156,8 @@ class Channel {
 
     /** @param {Buffer} text */
     #take(text) {
-        const { hello, drain, credit = 0, id, status, headers = {}, body, base64 = '', more } = JSON.parse(`${text}`);
+        const { message, body } = parse(text);
+        const { hello, drain, credit = 0, id, status, headers = {}, more } = message;
         if (drain && !this.isDraining) {
             this.isDraining = true;
             return this.onDrain();
@@ -168,7 +179,7 @@ class Channel {
         reply.status ||= status;
         if (body) reply.headers['content-type'] = status < 400 ? 'application/json' : 'application/problem+json';
         for (const name of Object.keys(headers)) reply.headers[name.toLowerCase()] = headers[name];
-        reply.parts.push(body ? text.subarray(text.indexOf(BODY) + BODY.length, -1) : Buffer.from(base64, 'base64'));
+        reply.parts.push(body ?? Buffer.from(message.base64 ?? '', 'base64'));
         if (more) return;
         this.#end(id);
         const { exchange, parts } = reply;

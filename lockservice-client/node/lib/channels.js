@@ -149,9 +149,10 @@ class Channels {
 
     #open() {
         const { timeoutMs } = this.#settings;
-        const [credentials, { headers, proof }] = [this.#settings.credentials(), upgrade()];
+        const { headers, proof } = upgrade();
         const line = { isSent: false, isRejected: false };
         const request = this.#pool.begin({ path: '/v1/channel', headers }, line);
+        const credentials = (this.#credentials = this.#settings.credentials());
         const fail = (/** @type {Error | number} */ outcome) => this.#failed(opening, outcome, line.isRejected);
         const limitMs = Math.max(10_000, Math.min(timeoutMs, 60_000));
         const timer = setTimeout(() => fail(new Error(`no connection within ${limitMs} ms`)), limitMs).unref();

@@ -131,8 +131,8 @@ class Client {
         const path = `${pathOf('files', name)}?parents=true`;
         return versionIn(
             await this.request('PUT', path, {
-                body: Buffer.from(content),
-                headers: conditions(options),
+                body: typeof content === 'string' ? Buffer.from(content) : content,
+                headers: { ...conditions(options), prefer: 'return=minimal' },
                 signal: options.signal,
             }),
         );

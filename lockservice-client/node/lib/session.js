@@ -15,6 +15,9 @@ const LONGEST_WAIT_MS = 20_000;
 /** Over plain HTTP, a waiting keep-alive takes a connection. Further sessions wait here, unless they are in a queue. */
 const MAX_WAITING = 64;
 
+/** The first keep-alive waits this long, unless the session enters a queue. A short hold then needs none. */
+const FIRST_KEEP_ALIVE_MS = 50;
+
 /** A timer does not count the time of a suspension, so a session looks at the clocks this often. */
 const POLL_INTERVAL_MS = 250;
 
@@ -157,7 +160,7 @@ class Session {
     /** @param {boolean} isQueued */
     setQueued(isQueued) {
         if (isQueued) this.#queued.abort();
-        else this.#queued = new AbortController();
+        else if (this.#queued.signal.aborted) this.#queued = new AbortController();
     }
 
     /** For how long the next keep-alive can be put off. */
@@ -169,6 +172,7 @@ class Session {
         const cell = this.#cell;
         const { leaseMs, log } = cell.settings;
         const options = { timeoutMs: leaseMs, isKeepAlive: true, isBackground: true, signal: this.ended };
+        await pause(Math.min(FIRST_KEEP_ALIVE_MS, this.#spareMs()), [this.ended, this.#queued.signal], true);
         for (let ack = 0, failures = 0; !this.ended.aborted && !cell.refusing.aborted;) {
             const spareMs = this.#spareMs();
             let waitMs = spareMs > 0 && failures === 0 ? Math.floor(Math.min(leaseMs / 4, LONGEST_WAIT_MS)) : 0;
@@ -250,7 +254,7 @@ class Session {
         // A loss before this moment must not look like a release.
         this.#leftMs();
         unclosed.delete(this);
-        this.#closing.abort();
+        this.#closing.abort(this);
         if (!this.#closed) {
             const first = this.#delete();
             this.#closed = first.then(() => {});

@@ -69,7 +69,7 @@ class Sessions {
                 leftMs,
             })
             .then((reply) => new Session(this, reply.json.session, elapsed));
-        Promise.allSettled([opening]).then(() => ended.abort());
+        Promise.allSettled([opening]).then(() => ended.abort(opening));
         await pause(Infinity, [signal, ended.signal], isBackground);
         if (signal?.aborted) {
             Promise.allSettled([opening.then((unwanted) => unwanted.close(true))]);

@@ -5,6 +5,9 @@ const { readFileSync } = require('node:fs');
 const path = require('node:path');
 const { isDeepStrictEqual } = require('node:util');
 
+/** Calls on an open channel check this often whether the certificate was renewed. A new connection always checks. */
+const TLS_CHECK_MS = 1_000;
+
 const DEFAULT_CELL = '127.0.0.1:7301,127.0.0.1:7302,127.0.0.1:7303';
 const ADDRESS = /^(?:(https?):\/\/)?(\[[0-9a-f:.]+]|[^\s/?#@:;[\]\\]+)(?::([0-9]{1,5}))?\/?$/i;
 
@@ -42,6 +45,7 @@ class Settings {
     #tls;
     /** @type {import('node:tls').SecureContext | undefined} */
     #secureContext;
+    #tlsReadMs = 0;
 
     /** @param {import('./index.d.ts').ClientOptions} options */
     constructor(options) {
@@ -96,6 +100,7 @@ class Settings {
     }
 
     #readTls() {
+        this.#tlsReadMs = performance.now();
         const names = [this.#authority, this.#certificate, this.#certificate && this.#key];
         const [ca, cert, key] = names.map((name) => (name ? readFileSync(name, 'utf8') : undefined));
         const files = { ca, cert, key };
@@ -123,7 +128,8 @@ class Settings {
 
     /** A text that changes with the token and the certificate. */
     credentials() {
-        return `${this.token()} ${this.isTls && this.#certificate && this.tls().cert}`;
+        if (this.isTls && this.#certificate && performance.now() - this.#tlsReadMs >= TLS_CHECK_MS) this.tls();
+        return `${this.token()} ${this.#tls?.cert}`;
     }
 
     tls() {

@@ -1,7 +1,7 @@
 'use strict';
 // The text messages of a channel, by RFC 6455. Node's built-in WebSocket does not accept a client certificate.
 
-const { createHash, randomBytes } = require('node:crypto');
+const { createHash, randomBytes, randomFillSync } = require('node:crypto');
 
 const ACCEPT_SUFFIX = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
 const [TEXT, CLOSE, PING, PONG] = [1, 8, 9, 10];
@@ -10,8 +10,25 @@ const [FINAL_BIT, MASK_BIT, LONG_LENGTH] = [0x80, 0x80, 126];
 /** The status 1000. */
 const NORMAL_CLOSURE = Buffer.from([0x03, 0xe8]);
 
+/** @type {Buffer} */
+const EMPTY = Buffer.alloc(0);
+
 const LARGEST_MESSAGE = 32_768;
 const NO_CHANNEL = 'the peer violated the protocol; check the proxy, or set channel: false';
+
+/** One call of the random generator draws many masks. */
+const masks = Buffer.alloc(4_096);
+let maskOffset = 0;
+
+function nextMask() {
+    if (maskOffset === 0) randomFillSync(masks);
+    const mask = masks.subarray(maskOffset, maskOffset + 4);
+    maskOffset = (maskOffset + 4) % masks.length;
+    return mask;
+}
+
+/** Joins two buffers, without a copy if the first is empty. @param {Buffer} first @param {Buffer} second */
+const joined = (first, second) => (first.length === 0 ? second : Buffer.concat([first, second]));
 
 /** The headers that ask for a channel, and the proof with which the other side agrees. */
 function upgrade() {
@@ -29,8 +46,8 @@ function upgrade() {
 
 class Frames {
     #socket;
-    #unread = Buffer.alloc(0);
-    #message = Buffer.alloc(0);
+    #unread = EMPTY;
+    #message = EMPTY;
 
     /** @param {import('node:net').Socket} socket */
     constructor(socket) {
@@ -39,15 +56,22 @@ class Frames {
 
     /** @param {Buffer} payload */
     send(payload, kind = TEXT) {
-        const [{ length }, mask] = [payload, randomBytes(4)];
+        const [{ length }, mask] = [payload, nextMask()];
         const size = length < LONG_LENGTH ? [MASK_BIT | length] : [MASK_BIT | LONG_LENGTH, length >> 8, length & 0xff];
-        const masked = payload.map((each, i) => each ^ mask[i % 4]);
-        this.#socket.write(Buffer.concat([Buffer.from([FINAL_BIT | kind, ...size]), mask, masked]));
+        const frame = Buffer.concat([Buffer.from([FINAL_BIT | kind, ...size]), mask, payload]);
+        for (let i = 0, start = frame.length - length; i < length; i++) frame[start + i] ^= mask[i % 4];
+        this.#socket.write(frame);
+        // The first frame leaves at once. The further frames of this tick share one system call.
+        if (!this.#socket.writableCorked) {
+            this.#socket.cork();
+            process.nextTick(() => this.#socket.uncork());
+        }
     }
 
     /** Sends a Close frame, which also answers one from the other side, and ends the connection. A frozen replica does not delay that. */
     close() {
         if (this.#socket.writable) this.send(NORMAL_CLOSURE, CLOSE);
+        this.#socket.uncork();
         this.#socket.destroy();
     }
 
@@ -58,7 +82,7 @@ class Frames {
 
     /** Yields the messages that these bytes complete, and answers pings. Throws at the end. @param {Buffer} bytes */
     *read(bytes) {
-        this.#unread = Buffer.concat([this.#unread, bytes]);
+        this.#unread = joined(this.#unread, bytes);
         while (this.#unread.length >= 2) {
             const [first, length] = this.#unread;
             if (length > LONG_LENGTH || this.#message.length > LARGEST_MESSAGE) throw new Error(NO_CHANNEL);
@@ -71,11 +95,11 @@ class Frames {
             if (kind === CLOSE) throw new Error(JSON.stringify(payload.subarray(2).toString()));
             if (kind === PING) this.send(payload, PONG);
             if (kind > CLOSE) continue;
-            this.#message = Buffer.concat([this.#message, payload]);
+            this.#message = joined(this.#message, payload);
             if (first & FINAL_BIT) {
                 // The reader may ask isInMessage while it handles this one.
                 const whole = this.#message;
-                this.#message = Buffer.alloc(0);
+                this.#message = EMPTY;
                 yield whole;
             }
         }
