@@ -102,7 +102,8 @@ class Call:
         timing: Timing,
         is_over: Callable[[], bool],
     ) -> None:
-        timing = replace(timing, timeout=min(timing.timeout, _REPEATABLE_SECONDS))
+        if timing.timeout > _REPEATABLE_SECONDS:
+            timing = replace(timing, timeout=_REPEATABLE_SECONDS)
         self._replicas, self._method, self._path, self._timing = replicas, method, path, timing
         self._is_over = is_over
         # Nobody waits for the end of a keep-alive, and there can be thousands.

@@ -6,12 +6,14 @@ import json
 import math
 import re
 import time
-from base64 import b64decode, b64encode
+from base64 import b64encode
+from binascii import a2b_base64
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
 from http.client import HTTPMessage
 from selectors import EVENT_READ, EVENT_WRITE
+from typing import Any
 
 from ._attempt import IDLE_SECONDS, Attempt, NotSent, Reply, Request
 from ._clock import Stopwatch
@@ -29,7 +31,10 @@ _KEEP_ALIVE = re.compile("POST /v1/sessions/[^/?]+/keepalive")
 _TARGET = re.compile("(GET|PUT|POST|PATCH|DELETE) /v1/(?!.*push=)[!-~]*")
 
 # Any other header may mean something else on a channel.
-_HEADER = re.compile(r"(Lockservice-[A-Za-z-]+|If-(None-)?Match|Idempotency-Key|Accept|Content-Type)\n[ -~]+")
+_HEADER = re.compile(r"(Lockservice-[A-Za-z-]+|If-(None-)?Match|Idempotency-Key|Accept|Content-Type|Prefer)\n[ -~]+")
+
+# The body is always the last field of a message. A chunk can have other fields behind it.
+_CONTENT = re.compile(rb',"(?:(body":)|base64":")')
 
 
 def is_keep_alive(request: Request) -> bool:
@@ -51,6 +56,17 @@ def _is_counted(number: int) -> bool:
     return number % 2 == 0
 
 
+def _parse(text: bytes) -> tuple[dict[str, Any], bytes, bool]:
+    """Returns a message, its part of the body, and whether that is JSON. The JSON parser never sees that part."""
+    if found := _CONTENT.search(text):
+        head, start = text[: found.start()], found.end()
+        if found[1]:
+            return json.loads((head + b"}").decode()), text[start:-1], True
+        end = text.index(b'"', start)
+        return json.loads((head + text[end + 1 :]).decode()), a2b_base64(text[start:end]), False
+    return json.loads(text.decode()), b"", False
+
+
 @dataclass
 class _Pending:
     attempt: Attempt
@@ -58,7 +74,7 @@ class _Pending:
     last_part: float = math.inf
     slow_parts: int = 0
     headers: HTTPMessage = field(default_factory=HTTPMessage)
-    body: bytearray = field(default_factory=bytearray)
+    parts: list[bytes] = field(default_factory=list)
 
 
 class Channel:
@@ -163,9 +179,7 @@ class Channel:
         self._settle()
 
     def _take(self, text: bytes) -> None:
-        # The body is the last field, and its caller parses it.
-        head, has_body, body = text[:-1].partition(b',"body":')
-        message = json.loads(head + b"}")
+        message, part, is_json = _parse(text)
         number, self._is_in_reply = message.get("id", -1), message.get("more", False)
         self._sent_bytes -= message.get("credit", 0)
         if message.get("drain") and not self._is_draining:
@@ -183,14 +197,14 @@ class Channel:
             self.on_thin()
         reply.status = reply.status or message["status"]
         for name, value in message.get("headers", {}).items():
-            reply.headers[name] = value
-        if has_body:
+            reply.headers.set_raw(name, value)
+        if is_json:
             reply.headers["Content-Type"] = "application/json" if reply.status < 400 else "application/problem+json"
-        reply.body += body or b64decode(message.get("base64", ""))
+        reply.parts.append(part)
         if not self._is_in_reply:
             # A new connection may lead to the own cell, and it has the renewed credentials.
             self.is_retired |= reply.status in (401, 421)
             # A backup or a stream gets 406.
             self._end(number).end(
-                None if reply.status == 406 else Reply(reply.status, reply.headers, bytes(reply.body))
+                None if reply.status == 406 else Reply(reply.status, reply.headers, b"".join(reply.parts))
             )

@@ -9,6 +9,7 @@ import sys
 import weakref
 from collections.abc import Callable, Coroutine, Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields
+from operator import itemgetter
 from typing import Any, overload
 from urllib.parse import quote, urlencode
 
@@ -28,6 +29,8 @@ from ._settings import FileName, Identity, addresses, pinned_id
 
 # In this view, a name that was only locked is missing.
 _FILES_VIEW = {"Lockservice-View": "files"}
+
+_INSTANCE_FIELDS = itemgetter(*(field.name for field in fields(Instance)))
 
 
 @dataclass(frozen=True)
@@ -245,7 +248,7 @@ class Client:
         OutcomeUnknown, pass that error's `key`.
         """
         body = content.encode() if isinstance(content, str) else memoryview(content).tobytes()
-        headers = _conditions(if_version, if_missing, sequencer, key)
+        headers = {**_conditions(if_version, if_missing, sequencer, key), "Prefer": "return=minimal"}
         return _version(self.request("PUT", path_of("files", name) + "?parents=true", body, headers))
 
     def delete(
@@ -350,7 +353,7 @@ def _service_path(service: str, tags: Sequence[str]) -> str:
 
 
 def _instances(page: Any) -> list[Instance]:
-    return [Instance(*(each[field.name] for field in fields(Instance))) for each in page["instances"]]
+    return [Instance(*_INSTANCE_FIELDS(each)) for each in page["instances"]]
 
 
 def _tags(tags: Sequence[str]) -> list[str]:

@@ -178,7 +178,8 @@ class Lock:
             return
         session._is_queued = False
         session._rely(self._is_over)
-        self.token, self.sequencer = response.json()["token"], response.json()["sequencer"]
+        grant = response.json()
+        self.token, self.sequencer = grant["token"], grant["sequencer"]
         session._lock_name = self.name
         # A candidate asks the cell itself whether it is still the leader.
         session._worker, session._fence = self._worker, None if self._is_candidate else self.sequencer

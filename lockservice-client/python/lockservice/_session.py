@@ -32,6 +32,9 @@ _LONGEST_WAIT_SECONDS = 20
 # Over plain HTTP, a waiting keep-alive takes a connection. Further sessions wait here, unless they are in a queue.
 _MAX_WAITING = 64
 
+# The first keep-alive waits this long, unless the session enters a queue. A short hold then needs none.
+_FIRST_KEEP_ALIVE_SECONDS = 0.05
+
 # A close looks this often whether the work and the releases have ended.
 _CLOSE_POLL_INTERVAL_SECONDS = 0.01
 
@@ -350,14 +353,19 @@ class Session:
         """For how long the next keep-alive can be put off."""
         return self._left() - self._cell.replicas.round_trip - self._lease / 2
 
+    def _put_off(self, seconds: float) -> None:
+        """Delays the next keep-alive, unless the session enters a queue."""
+        with self._changed:
+            self._changed.wait_for(lambda: self._is_over or self._is_queued, seconds)
+
     def _keep_alive(self) -> None:
         ack, failures, waiting = 0, 0, self._client.waiting.get()
+        self._put_off(min(_FIRST_KEEP_ALIVE_SECONDS, self._spare()))
         while not self._is_over and not self._cell.refuses_calls:
             spare = self._spare()
             wait = min(self._lease / 4, _LONGEST_WAIT_SECONDS) if spare > 0 and not failures else 0
             if wait and len(waiting) >= _MAX_WAITING and not self._is_queued:
-                with self._changed:
-                    self._changed.wait_for(lambda: self._is_over or self._is_queued, min(wait, spare))
+                self._put_off(min(wait, spare))
                 wait = 0
             elif wait and not self._is_queued:
                 waiting.add(self)
