@@ -23,9 +23,9 @@ public record LanguageProgramme(
         @Nullable Certificates tls,
         Path sources) {
     /** This part has 180 figures, so its loads take only a share of the usual time. */
-    private static final double LOAD_SHARE = 0.25;
+    private static final double LOAD_SHARE = 0.2;
 
-    private static final double WARM_UP_SHARE = 0.05;
+    private static final double WARM_UP_SHARE = 0.03;
 
     /** Each language has its own turns. */
     public void run(List<Language> languages) throws Exception {
