@@ -57,18 +57,18 @@ final class ClientCostTest extends CellTest {
 
     @Test
     void aWrite() throws InterruptedException {
-        assertThat(bytesOf(() -> service.write(FILE, CONTENT))).isLessThan(7_800);
+        assertThat(bytesOf(() -> service.write(FILE, CONTENT))).isLessThan(6_400);
     }
 
     @Test
     void aRead() throws InterruptedException {
         service.write(FILE, CONTENT);
-        assertThat(bytesOf(() -> service.read(FILE))).isLessThan(8_800);
+        assertThat(bytesOf(() -> service.read(FILE))).isLessThan(6_400);
     }
 
     @Test
     void aLockAndItsRelease() throws InterruptedException {
-        assertThat(bytesOf(() -> service.lock("/ls/local/app/lock").close())).isLessThan(23_500);
+        assertThat(bytesOf(() -> service.lock("/ls/local/app/lock").close())).isLessThan(20_500);
     }
 
     /** Returns the median, because the first calls load classes, and keep-alives run in the background. */
