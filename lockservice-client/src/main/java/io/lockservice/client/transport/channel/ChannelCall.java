@@ -6,6 +6,7 @@ import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -105,13 +106,12 @@ final class ChannelCall {
         }
         Incoming.Reply head = first == null ? chunk : first;
         first = head;
-        if (chunk.body() != null) {
-            body = body == null ? chunk.body() : body.appendBuffer(chunk.body());
+        if (body == null) {
+            body = Objects.requireNonNullElseGet(chunk.body(), () -> Buffer.buffer(0));
+        } else if (chunk.body() != null) {
+            body.appendBuffer(chunk.body());
         }
-        return chunk.more()
-                ? null
-                : Response.onChannel(
-                        head.status(), head.headers(), body == null ? Buffer.buffer(0) : body, head.json());
+        return chunk.more() ? null : Response.onChannel(head.status(), head.headers(), body, head.json());
     }
 
     /** Returns whether the response is longer than any response that a cell sends. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * calls whose responses may be delayed by a slow link.
  */
 final class ClientChannel implements Wire.Listener {
-    /** Maximum size of a message in UTF-8. */
+    /** Maximum size of a message. A text message is measured in UTF-8. */
     static final int MAX_MESSAGE_BYTES = 32 * 1024;
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -62,6 +62,7 @@ final class ClientChannel implements Wire.Listener {
 
     private int creditAtBytes;
     private int owedBytes;
+    private boolean hasBinaryChunks;
     private boolean isRetired;
     private boolean isEnded;
 
@@ -229,6 +230,21 @@ final class ClientChannel implements Wire.Listener {
         }
     }
 
+    @Override
+    public void binaryMessage(Buffer message) {
+        if (isEnded) {
+            return;
+        }
+        try {
+            if (!hasBinaryChunks) {
+                throw new ProtocolException("bytes where text was due");
+            }
+            reply(BinaryChunk.read(message), message.length());
+        } catch (ProtocolException e) {
+            protocolViolation(String.valueOf(e.getMessage()));
+        }
+    }
+
     private void hello(Incoming.Hello hello) throws ProtocolException {
         if (outbox != null || wire == null) {
             throw new ProtocolException("a second hello");
@@ -236,6 +252,7 @@ final class ClientChannel implements Wire.Listener {
         cancelOpenTimer.run();
         OutboundQueue opened = new OutboundQueue(wire, hello, settings.maxWaitingCalls());
         outbox = opened;
+        hasBinaryChunks = hello.binaryChunks();
         // Leave room for a whole message in the window, or both sides could wait for each other.
         creditAtBytes = Math.min(hello.windowBytes() / CREDIT_DIVISOR, hello.windowBytes() - MAX_MESSAGE_BYTES);
         checkActivity();

@@ -13,8 +13,9 @@ sealed interface Incoming {
      * @param windowBytes how many bytes each side may send before it gets credit for them
      * @param maxRequests maximum number of requests in progress, without keep-alives
      * @param commonHeaders whether the replica remembers the common headers of requests
+     * @param binaryChunks whether both sides may send a {@link BinaryChunk}
      */
-    record Hello(int windowBytes, int maxRequests, boolean commonHeaders) implements Incoming {}
+    record Hello(int windowBytes, int maxRequests, boolean commonHeaders, boolean binaryChunks) implements Incoming {}
 
     /**
      * A response or a part of one.

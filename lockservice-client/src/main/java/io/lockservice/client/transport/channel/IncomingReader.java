@@ -143,6 +143,7 @@ final class IncomingReader {
         int windowBytes = 0;
         int maxRequests = 0;
         boolean commonHeaders = false;
+        boolean binaryChunks = false;
         while (parser.nextToken() == JsonToken.FIELD_NAME) {
             String name = parser.currentName();
             parser.nextToken();
@@ -150,11 +151,12 @@ final class IncomingReader {
                 case "windowBytes" -> windowBytes = parser.getIntValue();
                 case "maxRequests" -> maxRequests = parser.getIntValue();
                 case "commonHeaders" -> commonHeaders = parser.getBooleanValue();
+                case "binaryChunks" -> binaryChunks = parser.getBooleanValue();
                 default -> parser.skipChildren();
             }
         }
         expect(windowBytes >= ClientChannel.MAX_MESSAGE_BYTES && maxRequests > 0);
-        return new Incoming.Hello(windowBytes, maxRequests, commonHeaders);
+        return new Incoming.Hello(windowBytes, maxRequests, commonHeaders, binaryChunks);
     }
 
     private static Incoming problem(JsonToken value, JsonParser parser) throws IOException, ProtocolException {

@@ -1,5 +1,6 @@
 package io.lockservice.client.transport.channel;
 
+import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
@@ -31,7 +32,7 @@ final class OutboundQueue {
 
     OutboundQueue(Wire wire, Incoming.Hello hello, int maxWaitingCalls) {
         this.wire = wire;
-        this.writer = new RequestWriter(hello.commonHeaders());
+        this.writer = new RequestWriter(hello);
         this.windowBytes = hello.windowBytes();
         this.maxRequests = hello.maxRequests();
         int waitLimit = maxRequests - Math.max(1, maxRequests / CALL_RESERVE_DIVISOR);
@@ -79,16 +80,31 @@ final class OutboundQueue {
         admit();
         while (!sending.isEmpty()) {
             ChannelCall exchange = sending.getFirst();
-            String message = exchange.messages().next(exchange.id(), windowBytes - inFlightBytes, writer);
-            if (message == null) {
-                return;
+            RequestMessages messages = exchange.messages();
+            if (messages.isBegun() && writer.hasBinaryChunks()) {
+                Buffer chunk = messages.nextBinary(exchange.id(), windowBytes - inFlightBytes);
+                if (chunk == null) {
+                    return;
+                }
+                endTurn(chunk.length());
+                wire.binary(chunk);
+            } else {
+                String text = messages.next(exchange.id(), windowBytes - inFlightBytes, writer);
+                if (text == null) {
+                    return;
+                }
+                endTurn(writer.messageBytes());
+                wire.text(text);
             }
-            inFlightBytes += writer.messageBytes();
-            sending.removeFirst();
-            if (!exchange.messages().isComplete()) {
-                sending.add(exchange);
-            }
-            wire.text(message);
+        }
+    }
+
+    /** Records that the first request is sending a message of this length, and lets the next request send one. */
+    private void endTurn(int bytes) {
+        inFlightBytes += bytes;
+        ChannelCall exchange = sending.removeFirst();
+        if (!exchange.messages().isComplete()) {
+            sending.add(exchange);
         }
     }
 

@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides a call into one or more messages. A JSON body is sent as it is if it fits into one message. Everything else is
- * sent as Base64, in several parts if it is long. Files are always sent as Base64, even if they contain JSON, because
- * they must be stored unchanged. This class must be used only on the client's event loop.
+ * Divides a call into one or more messages. A JSON body is sent as it is if it fits into one message, and any other
+ * short body as Base64. A long body is sent in chunks, which are binary if the replica supports that. Files are never
+ * sent as JSON, because they must be stored unchanged. This class must be used only on the client's event loop.
  */
 final class RequestMessages {
     private static final int MAX_HEAD_BYTES = 7 * 1024;
@@ -63,7 +63,7 @@ final class RequestMessages {
     }
 
     /**
-     * Returns the next message and marks it as written, or returns null if it is longer than {@code roomBytes}. Every
+     * Returns the next message as text and marks it as written, or returns null if it is longer than {@code roomBytes}. Every
      * call has at least one message.
      */
     @Nullable
@@ -72,6 +72,10 @@ final class RequestMessages {
             return null;
         }
         int to = isJson ? body.length() : Math.min(body.length(), from + CHUNK_BYTES);
+        if (to < body.length() && writer.hasBinaryChunks()) {
+            // The whole body follows in binary chunks.
+            to = from;
+        }
         writer.begin(id);
         if (!begun) {
             writer.head(call, isJson, isKeepAlive);
@@ -89,6 +93,18 @@ final class RequestMessages {
         begun = true;
         from = to;
         return writer.finish();
+    }
+
+    /** Does the same as {@link #next}, for a message after the first one on a channel with binary chunks. */
+    @Nullable
+    Buffer nextBinary(long id, long roomBytes) {
+        int start = from;
+        int to = Math.min(body.length(), start + BinaryChunk.MAX_CONTENT_BYTES);
+        if (BinaryChunk.HEAD_BYTES + to - start > roomBytes) {
+            return null;
+        }
+        from = to;
+        return BinaryChunk.write(id, body, start, to);
     }
 
     /** Returns whether any message has been written. */

@@ -28,7 +28,7 @@ final class RequestWriter {
     /** Two pairs of quotes, a colon and a comma. */
     private static final int HEADER_PUNCTUATION = 6;
 
-    private final boolean mayUseCommon;
+    private final Incoming.Hello replica;
 
     /** The values of the common headers that the replica remembers, in the order of {@link #COMMON}. */
     private final @Nullable String[] remembered = new String[COMMON.size()];
@@ -41,8 +41,13 @@ final class RequestWriter {
     private byte[] base64 = new byte[0];
     private int length;
 
-    RequestWriter(boolean mayUseCommon) {
-        this.mayUseCommon = mayUseCommon;
+    RequestWriter(Incoming.Hello replica) {
+        this.replica = replica;
+    }
+
+    /** Returns whether the messages after the first one of a request are {@link BinaryChunk}s. */
+    boolean hasBinaryChunks() {
+        return replica.binaryChunks();
     }
 
     /** Returns an upper bound for the bytes that the method, the path and the headers of a call need. */
@@ -77,7 +82,7 @@ final class RequestWriter {
         string(call.method().name());
         ascii(",\"path\":");
         string(call.path());
-        boolean hasCommon = mayUseCommon && !isKeepAlive && commonHeaders(call.headers());
+        boolean hasCommon = replica.commonHeaders() && !isKeepAlive && commonHeaders(call.headers());
         int before = length;
         ascii(",\"headers\":{");
         int start = length;

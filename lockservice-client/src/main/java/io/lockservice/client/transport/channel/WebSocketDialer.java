@@ -60,6 +60,7 @@ final class WebSocketDialer implements Dialer {
         options.addSubProtocol(SUBPROTOCOL);
         options.putHeader("Lockservice-Notices", "drain");
         options.putHeader("Lockservice-Headers", "common");
+        options.putHeader("Lockservice-Chunks", "binary");
         // Only browsers send an origin.
         options.setAllowOriginHeader(false);
         // The channel's own timeout must fire first and report a silent replica. This timeout would look like a
@@ -121,6 +122,7 @@ final class WebSocketDialer implements Dialer {
     private static final class Frames {
         private final Wire.Listener listener;
         private @Nullable Buffer partial;
+        private boolean isBinary;
 
         Frames(Wire.Listener listener) {
             this.listener = listener;
@@ -128,13 +130,11 @@ final class WebSocketDialer implements Dialer {
 
         void onFrame(WebSocketFrame frame) {
             listener.frameReceived();
-            if (frame.isText()) {
+            if (frame.isText() || frame.isBinary()) {
+                isBinary = frame.isBinary();
                 partial = frame.binaryData();
             } else if (frame.isContinuation() && partial != null) {
                 partial = partial.copy().appendBuffer(frame.binaryData());
-            } else if (frame.isBinary()) {
-                listener.protocolViolation("bytes where text was due");
-                return;
             } else {
                 return;
             }
@@ -144,7 +144,11 @@ final class WebSocketDialer implements Dialer {
                 listener.protocolViolation("a message of more than " + ClientChannel.MAX_MESSAGE_BYTES + " bytes");
             } else if (frame.isFinal()) {
                 partial = null;
-                listener.message(message);
+                if (isBinary) {
+                    listener.binaryMessage(message);
+                } else {
+                    listener.message(message);
+                }
             }
         }
     }
@@ -156,6 +160,11 @@ final class WebSocketDialer implements Dialer {
         public void text(String message) {
             // A failed write closes the connection, and the listener learns of that.
             socket.writeFinalTextFrame(message);
+        }
+
+        @Override
+        public void binary(Buffer message) {
+            socket.writeFinalBinaryFrame(message);
         }
 
         @Override

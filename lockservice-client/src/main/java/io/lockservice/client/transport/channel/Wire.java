@@ -11,8 +11,11 @@ interface Wire {
     /** Status of a close because the other side violated the protocol. */
     int PROTOCOL_ERROR = 1002;
 
-    /** Sends one message. */
+    /** Sends a text message. */
     void text(String message);
+
+    /** Sends a binary message. */
+    void binary(Buffer message);
 
     /** Sends a ping. */
     void ping();
@@ -39,6 +42,9 @@ interface Wire {
 
         /** A text message arrived. */
         void message(Buffer utf8);
+
+        /** A binary message arrived. */
+        void binaryMessage(Buffer message);
 
         /** Something arrived that the protocol does not allow. */
         void protocolViolation(String what);

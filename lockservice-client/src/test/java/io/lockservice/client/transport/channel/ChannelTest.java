@@ -25,6 +25,7 @@ import java.io.ByteArrayOutputStream;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
@@ -549,5 +550,63 @@ class ChannelTest {
         assertEquals("/v1/again", replica.told().get(1).getString("path"));
         answer(replica.requests().get(1));
         assertTrue(again.succeeded());
+    }
+
+    private void helloWithBinaryChunks() {
+        replica.listener().opened(replica);
+        replica.say("{\"hello\":{\"windowBytes\":65536,\"maxRequests\":1024,\"binaryChunks\":true}}");
+    }
+
+    private static Buffer chunk(long id, int more, Buffer content) {
+        return Buffer.buffer().appendLong(id).appendByte((byte) more).appendBuffer(content);
+    }
+
+    @Test
+    void aLongBodyIsSentInBinaryChunksWithinTheWindow() {
+        Buffer body = Buffer.buffer("0123456789".repeat(7_000));
+        int full = ClientChannel.MAX_MESSAGE_BYTES - 9;
+        put("/v1/files/ls/local/big", body, "text/plain");
+        helloWithBinaryChunks();
+        assertEquals("", replica.told().getFirst().getString("base64"));
+        assertTrue(replica.told().getFirst().getBoolean("more"));
+        assertEquals(List.of(chunk(2, 1, body.slice(0, full))), replica.binaries);
+
+        replica.say("{\"credit\":" + (replica.bytes() + ClientChannel.MAX_MESSAGE_BYTES) + "}");
+
+        assertEquals(
+                List.of(chunk(2, 1, body.slice(full, 2 * full)), chunk(2, 0, body.slice(2 * full, body.length()))),
+                replica.binaries.subList(1, replica.binaries.size()));
+        assertEquals(1, replica.told().size());
+    }
+
+    @Test
+    void binaryChunksContinueAResponseAndEarnCredit() {
+        Future<Response> read = get("/v1/files/ls/local/big");
+        helloWithBinaryChunks();
+        String first = "{\"id\":2,\"status\":200,\"headers\":{},\"base64\":\"YQ==\",\"more\":true}";
+        String middle = "b".repeat(20_000);
+        replica.say(first);
+        replica.listener().binaryMessage(chunk(2, 1, Buffer.buffer(middle)));
+        assertFalse(read.isComplete());
+        assertEquals(first.length() + 9 + middle.length(), replica.credits());
+
+        replica.listener().binaryMessage(chunk(2, 0, Buffer.buffer("c")));
+
+        assertEquals("a" + middle + "c", read.result().body().toString());
+    }
+
+    /** The messages are too short, have an invalid flag, continue no response, and belong to no request. */
+    @ParameterizedTest
+    @ValueSource(strings = {"0000000000000002", "000000000000000202", "000000000000000400", "000000000000000600"})
+    void anInvalidBinaryChunkEndsTheChannel(String hex) {
+        Future<Response> begun = get("/begun");
+        get("/unanswered");
+        helloWithBinaryChunks();
+        replica.say("{\"id\":2,\"status\":200,\"headers\":{},\"base64\":\"\",\"more\":true}");
+
+        replica.listener().binaryMessage(Buffer.buffer(HexFormat.of().parseHex(hex)));
+
+        assertEquals(Wire.PROTOCOL_ERROR, replica.closedWith);
+        assertTrue(begun.failed());
     }
 }

@@ -19,7 +19,7 @@ class CommonHeadersTest {
     private static final String FIRST = "{'common':{'Lockservice-Cell-Id':'c'}}";
     private static final String SAME = "{'common':true}";
 
-    private RequestWriter writer = new RequestWriter(true);
+    private RequestWriter writer = new RequestWriter(new Incoming.Hello(1 << 18, 1_024, true, false));
 
     @Test
     void headersAreSentAgainOnlyIfTheyHaveChanged() {
@@ -54,7 +54,7 @@ class CommonHeadersTest {
 
     @Test
     void anOlderReplicaGetsAllHeadersEveryTime() {
-        writer = new RequestWriter(false);
+        writer = new RequestWriter(new Incoming.Hello(1 << 18, 1_024, false, false));
         assertEquals("{'headers':{'Lockservice-Cell-Id':'c'}}", sent(CELL));
         assertEquals("{'headers':{'Lockservice-Cell-Id':'c'}}", sent(CELL));
     }

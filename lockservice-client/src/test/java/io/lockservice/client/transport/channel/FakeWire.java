@@ -15,6 +15,7 @@ final class FakeWire implements Dialer, Wire {
     private static final long KIB = 1024;
 
     final List<String> texts = new ArrayList<>();
+    final List<Buffer> binaries = new ArrayList<>();
     final List<Address> dialled = new ArrayList<>();
     int pings;
     int closedWith;
@@ -34,6 +35,11 @@ final class FakeWire implements Dialer, Wire {
     @Override
     public void text(String message) {
         texts.add(message);
+    }
+
+    @Override
+    public void binary(Buffer message) {
+        binaries.add(message);
     }
 
     @Override

@@ -39,7 +39,7 @@ class IncomingReaderTest {
     @Test
     void readsHelloCreditAndProblem() throws ProtocolException {
         assertEquals(
-                new Incoming.Hello(262_144, 1_024, false),
+                new Incoming.Hello(262_144, 1_024, false, false),
                 read("{\"hello\":{\"cell\":\"local\",\"replica\":1,\"windowBytes\":262144,\"maxRequests\":1024}}"));
         assertEquals(new Incoming.Credit(16_384), read("{\"credit\":16384}"));
         assertEquals(

@@ -30,7 +30,7 @@ class RequestMessagesTest {
     private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final String LOCK = "/v1/locks/ls/local/x";
 
-    private final RequestWriter writer = new RequestWriter(false);
+    private final RequestWriter writer = new RequestWriter(new Incoming.Hello(1 << 18, 1_024, false, false));
 
     private static Call call(HttpMethod method, String path, Map<String, String> headers, @Nullable Buffer body) {
         return new Call(Address.parse("http://a:1"), Lane.CALL, method, path, headers, body, 3_000);

@@ -103,6 +103,11 @@ final class VirtualProxy implements Dialer {
                     .onSuccess(response -> reply(request.getLong("id"), response));
         }
 
+        @Override
+        public void binary(Buffer message) {
+            throw new AssertionError("the hello did not allow binary messages");
+        }
+
         private void reply(long id, Response response) {
             JsonObject headers = new JsonObject();
             response.headers().forEach(each -> headers.put(each.getKey(), each.getValue()));
