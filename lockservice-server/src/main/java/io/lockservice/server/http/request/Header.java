@@ -1,11 +1,11 @@
 package io.lockservice.server.http.request;
 
+import java.util.Locale;
+import java.util.Map;
+import java.util.HashMap;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.TraceId;
-import io.netty.handler.codec.DefaultHeadersImpl;
-import io.netty.handler.codec.UnsupportedValueConverter;
-import io.netty.util.AsciiString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,12 +48,13 @@ public enum Header {
     /** The headers whose lines form one comma-separated list (RFC 9110, section 5.3). */
     static final List<Header> LISTS = List.of(ACCEPT, IF_MATCH, IF_NONE_MATCH);
 
-    private static final DefaultHeadersImpl<CharSequence, Header> BY_NAME = new DefaultHeadersImpl<>(
-            AsciiString.CASE_INSENSITIVE_HASHER, UnsupportedValueConverter.instance(), _ -> {});
+    /** Contains each name in lowercase, and in its usual spelling so that most lookups need no conversion. */
+    private static final Map<String, Header> BY_NAME = new HashMap<>();
 
     static {
         for (Header each : values()) {
-            BY_NAME.add(each.label, each);
+            BY_NAME.put(each.label, each);
+            BY_NAME.put(each.label.toLowerCase(Locale.ROOT), each);
         }
     }
 
@@ -65,7 +66,8 @@ public enum Header {
 
     /** Returns the header with this case-insensitive name, or null if the API does not read it. */
     public static @Nullable Header named(String name) {
-        return BY_NAME.get(name);
+        Header usual = BY_NAME.get(name);
+        return usual != null ? usual : BY_NAME.get(name.toLowerCase(Locale.ROOT));
     }
 
     /** Returns the name by which a problem refers to this header. */
