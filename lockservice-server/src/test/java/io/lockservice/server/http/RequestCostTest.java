@@ -63,7 +63,7 @@ final class RequestCostTest extends ResourceTest {
     void locksOnAChannel() {
         try (ChannelClient channel = new ChannelClient(server.url())) {
             atMost(
-                    7_600,
+                    7_250,
                     () -> channel.send("PUT", LOCK, "{\"mode\":\"exclusive\",\"waitMs\":1000}", SESSION, KEY)
                             .status());
         }
@@ -73,7 +73,7 @@ final class RequestCostTest extends ResourceTest {
     void writesOnAChannel() {
         try (ChannelClient channel = new ChannelClient(server.url())) {
             atMost(
-                    8_400,
+                    7_500,
                     () -> channel.reply(channel.beginBytes("PUT", FILE, CONTENT, SESSION, KEY))
                             .status());
         }
@@ -83,7 +83,7 @@ final class RequestCostTest extends ResourceTest {
     void writesOnAChannelThatWantNoBody() {
         try (ChannelClient channel = new ChannelClient(server.url())) {
             atMost(
-                    7_100,
+                    5_800,
                     () -> channel.reply(
                                     channel.beginBytes("PUT", FILE, CONTENT, SESSION, KEY, "Prefer: return=minimal"))
                             .status());
@@ -94,7 +94,7 @@ final class RequestCostTest extends ResourceTest {
     void keepAlivesOnAChannel() {
         try (ChannelClient channel = new ChannelClient(server.url())) {
             atMost(
-                    6_500,
+                    6_400,
                     () -> channel.send("POST", "/v1/sessions/s1/keepalive", "{\"ack\":0,\"waitMs\":1000}")
                             .status());
         }
@@ -112,7 +112,7 @@ final class RequestCostTest extends ResourceTest {
     void writesByHttp() throws IOException {
         byte[] request = Wire.request("PUT", FILE, CONTENT, SESSION, KEY);
         try (Wire wire = server.connect()) {
-            atMost(8_600, () -> wire.send(request).read().status());
+            atMost(8_500, () -> wire.send(request).read().status());
         }
     }
 

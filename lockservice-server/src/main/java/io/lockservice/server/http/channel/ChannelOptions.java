@@ -5,5 +5,6 @@ package io.lockservice.server.http.channel;
  *
  * @param acceptsDrain whether the client understands the message {@code drain}
  * @param acceptsCommonHeaders whether the client understands the field {@code common} in replies
+ * @param acceptsBinaryChunks whether the client understands a {@link BinaryChunk}
  */
-public record ChannelOptions(boolean acceptsDrain, boolean acceptsCommonHeaders) {}
+public record ChannelOptions(boolean acceptsDrain, boolean acceptsCommonHeaders, boolean acceptsBinaryChunks) {}

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A message from the client. */
 sealed interface Message {
+    /** The largest id. JavaScript represents every whole number up to this one exactly. */
+    long MAX_ID = (1L << 53) - 1;
+
     /** The client no longer waits for the reply to the request {@code id}. */
     record Cancel(long id) implements Message {}
 

@@ -32,7 +32,6 @@ import tools.jackson.core.json.JsonFactory;
  * <p>Not thread-safe. One reader can parse any number of messages.
  */
 final class MessageReader {
-    private static final long MAX_ID = (1L << 53) - 1;
     private static final byte[] NO_BYTES = {};
 
     private static final int BYTE_ORDER_MARK = 0xEF;
@@ -127,11 +126,11 @@ final class MessageReader {
             if (seen == Field.CREDIT.bit && credit > 0 && problem == null) {
                 return new Message.Credit(credit);
             }
-            throw refused("cancel and credit stand alone, each with a whole number from 1 to " + MAX_ID);
+            throw refused("cancel and credit stand alone, each with a whole number from 1 to " + Message.MAX_ID);
         }
         if (id <= 0) {
-            throw refused("a message has an id, a whole number from 1 to " + MAX_ID + " given once, or is a cancel or a"
-                    + " credit");
+            throw refused("a message has an id, a whole number from 1 to " + Message.MAX_ID
+                    + " given once, or is a cancel or a" + " credit");
         }
         if (has(Field.BODY) && has(Field.BASE64)) {
             wrong("base64", "give either body or base64");
@@ -187,7 +186,7 @@ final class MessageReader {
         if (json.currentToken() == JsonToken.VALUE_NUMBER_INT
                 && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
             long number = json.getLongValue();
-            return number >= 1 && number <= MAX_ID ? number : 0;
+            return number >= 1 && number <= Message.MAX_ID ? number : 0;
         }
         json.skipChildren();
         return 0;

@@ -27,13 +27,15 @@ final class ReplyText {
      * Writes a reply.
      *
      * @param common see {@link ReplyHeaders#appendTo}
-     * @param each gets the messages in order, in UTF-8
+     * @param hasBinaryChunks whether each message after the first is a {@link BinaryChunk}
+     * @param each gets the messages in order
      */
     void write(
             long id,
             int status,
             ReplyHeaders headers,
             @Nullable CommonHeaders common,
+            boolean hasBinaryChunks,
             RequestTransport.@Nullable Body body,
             Consumer<byte[]> each) {
         begin(id).append(",\"status\":").append(status);
@@ -42,11 +44,10 @@ final class ReplyText {
             each.accept(utf8(head.append('}').toString()));
         } else if (isJson(body) && body.bytes().length() <= ChannelSettings.MAX_JSON_BODY_BYTES) {
             headers.appendTo(head, null, common);
-            head.append(",\"body\":");
-            each.accept(message(body.bytes().getBytes(), END));
+            each.accept(message(head.append(",\"body\":"), body.bytes().getBytes(), END));
         } else {
             headers.appendTo(head, body.type(), common);
-            writePieces(id, body.bytes(), each);
+            writePieces(id, body.bytes(), hasBinaryChunks, each);
         }
     }
 
@@ -54,16 +55,22 @@ final class ReplyText {
         return body.type().startsWith("application/") && body.type().endsWith("json");
     }
 
-    private void writePieces(long id, Buffer bytes, Consumer<byte[]> each) {
-        int from = 0;
-        do {
-            int to = Math.min(
-                    bytes.length(), from == 0 && bytes.length() > PIECE_BYTES ? FIRST_PIECE_BYTES : from + PIECE_BYTES);
-            (from == 0 ? head : begin(id)).append(",\"base64\":\"");
-            byte[] piece = Base64.getEncoder().encode(bytes.getBytes(from, to));
-            each.accept(message(piece, to < bytes.length() ? END_OF_PIECE : END_OF_LAST_PIECE));
+    private void writePieces(long id, Buffer bytes, boolean isBinary, Consumer<byte[]> each) {
+        int length = bytes.length();
+        int from = length > PIECE_BYTES ? FIRST_PIECE_BYTES : length;
+        each.accept(piece(head, bytes, 0, from));
+        while (from < length) {
+            int to = Math.min(length, from + (isBinary ? BinaryChunk.MAX_BYTES : PIECE_BYTES));
+            each.accept(isBinary ? BinaryChunk.write(id, bytes, from, to) : piece(begin(id), bytes, from, to));
             from = to;
-        } while (from < bytes.length());
+        }
+    }
+
+    private static byte[] piece(StringBuilder head, Buffer bytes, int from, int to) {
+        return message(
+                head.append(",\"base64\":\""),
+                Base64.getEncoder().encode(bytes.getBytes(from, to)),
+                to < bytes.length() ? END_OF_PIECE : END_OF_LAST_PIECE);
     }
 
     private StringBuilder begin(long id) {
@@ -71,7 +78,7 @@ final class ReplyText {
         return head.append("{\"id\":").append(id);
     }
 
-    private byte[] message(byte[] body, byte[] end) {
+    private static byte[] message(StringBuilder head, byte[] body, byte[] end) {
         byte[] before = utf8(head.toString());
         byte[] message = Arrays.copyOf(before, before.length + body.length + end.length);
         System.arraycopy(body, 0, message, before.length, body.length);

@@ -67,8 +67,8 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
 
     /** Gets the events of a connection. After {@link WebSocketConnection#close}, only {@link #closed} is called. */
     interface Listener {
-        /** A complete text message. The buffer is valid only during this call. */
-        void message(ByteBuf text);
+        /** A complete message. The buffer is valid only during this call. */
+        void message(ByteBuf content, boolean isBinary);
 
         /** The client sent something that is not a message. */
         void refused(String why);
@@ -98,6 +98,9 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
     private boolean held;
     private boolean flushing;
     private byte[] begun = NONE;
+
+    /** Whether the message that is arriving is binary. */
+    private boolean isBinary;
 
     WebSocketConnection(ServerWebSocket socket, Listener listener, Caller caller, LongSupplier nanoClock) {
         // Keeps the event loop's own context, not the copy that Vert.x made for the request that opened the channel.
@@ -140,10 +143,11 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
                 confirm(close);
             } else if (!open) {
                 return;
-            } else if (frame instanceof TextWebSocketFrame || frame instanceof ContinuationWebSocketFrame) {
+            } else if (frame instanceof TextWebSocketFrame || frame instanceof BinaryWebSocketFrame) {
+                isBinary = frame instanceof BinaryWebSocketFrame;
                 assemble(frame);
-            } else if (frame instanceof BinaryWebSocketFrame) {
-                listener.refused("a message is text, and not binary");
+            } else if (frame instanceof ContinuationWebSocketFrame) {
+                assemble(frame);
             } else if (frame instanceof PingWebSocketFrame && netty.channel().isWritable()) {
                 var _ = netty.writeAndFlush(
                         new PongWebSocketFrame(frame.content().retain()));
@@ -161,7 +165,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         if (begun.length == 0 && frame.isFinalFragment()) {
-            listener.message(frame.content());
+            listener.message(frame.content(), isBinary);
             return;
         }
         byte[] whole = new byte[begun.length + bytes];
@@ -169,7 +173,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
         frame.content().readBytes(whole, begun.length, bytes);
         begun = frame.isFinalFragment() ? NONE : whole;
         if (frame.isFinalFragment()) {
-            listener.message(Unpooled.wrappedBuffer(whole));
+            listener.message(Unpooled.wrappedBuffer(whole), isBinary);
         }
     }
 
@@ -189,7 +193,7 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
 
     // Sending
 
-    /** Sends a text message in UTF-8, together with the other messages of this event loop turn. */
+    /** Sends a text message in UTF-8 or a {@link BinaryChunk}, together with the other messages of this event loop turn. */
     void send(byte[] message) {
         if (!open) {
             return;
@@ -198,13 +202,15 @@ final class WebSocketConnection extends ChannelInboundHandlerAdapter {
             // A client can read only whole records, so short messages must not share one with a long message.
             netty.flush();
         }
-        ByteBuf text = Unpooled.wrappedBuffer(message);
+        ByteBuf content = Unpooled.wrappedBuffer(message);
+        WebSocketFrame frame =
+                BinaryChunk.is(message) ? new BinaryWebSocketFrame(content) : new TextWebSocketFrame(content);
         // On a slow line a whole flush takes so long that the client would seem to take nothing.
         ChannelPromise written = message.length < ReplyQueue.SMALL_BYTES
                 ? netty.voidPromise()
                 : netty.newPromise().addListener(_ -> unread.sent(0));
         // A failed write closes the connection, and the listener learns of that.
-        var _ = netty.write(new TextWebSocketFrame(true, 0, text), written);
+        var _ = netty.write(frame, written);
         if (!flushing) {
             flushing = true;
             netty.executor().execute(flush);

@@ -30,7 +30,6 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.net.impl.ConnectionBase;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
@@ -127,13 +126,13 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
      * Content-Length alone, or one {@code Transfer-Encoding: chunked} alone, is clear.
      */
     public void checkEnd() {
-        if (!request.headers().contains(HttpHeaders.TRANSFER_ENCODING)) {
+        String encoding = headers.get(Header.TRANSFER_ENCODING);
+        if (encoding == null) {
             return;
         }
-        List<String> encodings = request.headers().getAll(HttpHeaders.TRANSFER_ENCODING);
-        if (encodings.size() > 1
-                || !encodings.getFirst().equalsIgnoreCase("chunked")
-                || request.headers().contains(HttpHeaders.CONTENT_LENGTH)) {
+        if (headers.isRepeated(Header.TRANSFER_ENCODING)
+                || !encoding.equalsIgnoreCase("chunked")
+                || headers.get(Header.CONTENT_LENGTH) != null) {
             throw unclearEnd();
         }
     }
@@ -177,11 +176,11 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
     /** A Content-Length is always a number here, because the HTTP codec refuses anything else. */
     @Override
     public long bodyBytes() {
-        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+        String length = headers.get(Header.CONTENT_LENGTH);
         if (length != null) {
-            return Numbers.parse(length.strip(), "header:Content-Length", 0, Long.MAX_VALUE);
+            return Numbers.parse(length.strip(), Header.CONTENT_LENGTH.field(), 0, Long.MAX_VALUE);
         }
-        return request.headers().contains(HttpHeaders.TRANSFER_ENCODING) ? -1 : 0;
+        return headers.get(Header.TRANSFER_ENCODING) != null ? -1 : 0;
     }
 
     @Override
@@ -220,8 +219,7 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
     }
 
     private boolean hasDeclaredBody() {
-        return request.headers().contains(HttpHeaders.CONTENT_LENGTH)
-                || request.headers().contains(HttpHeaders.TRANSFER_ENCODING);
+        return headers.get(Header.CONTENT_LENGTH) != null || headers.get(Header.TRANSFER_ENCODING) != null;
     }
 
     private boolean waitsForContinue() {

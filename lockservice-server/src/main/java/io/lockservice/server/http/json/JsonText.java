@@ -54,7 +54,7 @@ public final class JsonText {
         /** Longer text stays in its chunks. G1 needs adjacent free regions for a larger array, and a full heap may have none. */
         private static final int MAX_CONTIGUOUS_BYTES = 1_000_000;
 
-        private Buffer first = Buffer.buffer(0);
+        private @Nullable Buffer first;
         private final List<byte[]> later = new ArrayList<>(0);
         private int length;
 
@@ -65,7 +65,7 @@ public final class JsonText {
 
         @Override
         public void write(byte[] bytes, int from, int count) {
-            if (length == 0) {
+            if (first == null) {
                 first = Buffer.buffer(count).appendBytes(bytes, from, count);
             } else {
                 later.add(Arrays.copyOfRange(bytes, from, from + count));
@@ -74,7 +74,9 @@ public final class JsonText {
         }
 
         Buffer text() {
-            if (later.isEmpty()) {
+            if (first == null) {
+                return Buffer.buffer(0);
+            } else if (later.isEmpty()) {
                 return first;
             }
             if (length > MAX_CONTIGUOUS_BYTES) {

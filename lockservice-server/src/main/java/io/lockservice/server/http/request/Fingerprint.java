@@ -1,6 +1,9 @@
 package io.lockservice.server.http.request;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -10,8 +13,10 @@ public final class Fingerprint {
     /** Finding the algorithm takes longer than hashing a typical request. */
     private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(Fingerprint::sha256);
 
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
     private final MessageDigest digest = SHA_256.get();
-    private final ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
+    private final byte[] length = new byte[Integer.BYTES];
 
     public Fingerprint() {
         digest.reset();
@@ -31,7 +36,8 @@ public final class Fingerprint {
 
     /** Adds the length first, so that different lists of parts never give the same bytes. */
     public Fingerprint add(byte[] bytes) {
-        digest.update(length.putInt(0, bytes.length).array());
+        INT.set(length, 0, bytes.length);
+        digest.update(length);
         digest.update(bytes);
         return this;
     }

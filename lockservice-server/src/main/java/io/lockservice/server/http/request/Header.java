@@ -1,12 +1,12 @@
 package io.lockservice.server.http.request;
 
-import java.util.Locale;
-import java.util.Map;
-import java.util.HashMap;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.TraceId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The request headers that the API reads. It ignores all others. */
@@ -25,10 +25,12 @@ public enum Header {
     BACKUP_REVISION("Lockservice-Backup-Revision"),
     CHANNEL_NOTICES("Lockservice-Notices"),
     CHANNEL_HEADERS("Lockservice-Headers"),
+    CHANNEL_CHUNKS("Lockservice-Chunks"),
     ACCEPT("Accept"),
     AUTHORIZATION("Authorization"),
     CONNECTION("Connection"),
     CONTENT_ENCODING("Content-Encoding"),
+    CONTENT_LENGTH("Content-Length"),
     CONTENT_RANGE("Content-Range"),
     CONTENT_TYPE("Content-Type"),
     ENVOY_TIMEOUT("X-Envoy-Expected-Rq-Timeout-Ms"),
@@ -59,9 +61,11 @@ public enum Header {
     }
 
     private final String label;
+    private final String field;
 
     Header(String label) {
         this.label = label;
+        this.field = "header:" + label;
     }
 
     /** Returns the header with this case-insensitive name, or null if the API does not read it. */
@@ -72,7 +76,7 @@ public enum Header {
 
     /** Returns the name by which a problem refers to this header. */
     public String field() {
-        return "header:" + label;
+        return field;
     }
 
     /** Returns a bad request that names this header. */

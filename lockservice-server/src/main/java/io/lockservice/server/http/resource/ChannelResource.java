@@ -36,7 +36,8 @@ public record ChannelResource(Channels channels) {
             checkHandshake(exchange);
             ChannelOptions options = new ChannelOptions(
                     lists(exchange.header(Header.CHANNEL_NOTICES), "drain"),
-                    lists(exchange.header(Header.CHANNEL_HEADERS), "common"));
+                    lists(exchange.header(Header.CHANNEL_HEADERS), "common"),
+                    lists(exchange.header(Header.CHANNEL_CHUNKS), "binary"));
             // If this fails, Vert.x has already replied or the client has disconnected.
             connection
                     .toWebSocket()

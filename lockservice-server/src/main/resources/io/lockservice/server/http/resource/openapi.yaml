@@ -1870,8 +1870,8 @@ paths:
         and may exceed `maxRequests` by an eighth.
 
 
-        An invalid field gets `400`, and the channel stays open. The replica closes the channel with 1008 if a message is not a JSON object
-        of at most 32 KiB with a valid `id`, `cancel` or `credit`, an `id` is already in flight, the client exceeds the window or returns
+        An invalid field gets `400`, and the channel stays open. The replica closes the channel with 1008 if a message exceeds 32 KiB or
+        has no valid `id`, `cancel` or `credit`, an `id` is already in flight, the client exceeds the window or returns
         too much credit, more than `maxRequests` bodies are incomplete, or a ping gets no response. 1001 means that the replica is shutting
         down or the credentials are no longer valid, and 1011 indicates an internal error. A peer that does not confirm a close within a
         second is disconnected.
@@ -1904,6 +1904,10 @@ paths:
         - name: Lockservice-Headers
           in: header
           description: With `common`, requests and responses can use the field `common` instead of repeating headers.
+          schema: {type: string}
+        - name: Lockservice-Chunks
+          in: header
+          description: With `binary`, the chunks of a body after the first can be binary messages.
           schema: {type: string}
       responses:
         '101':

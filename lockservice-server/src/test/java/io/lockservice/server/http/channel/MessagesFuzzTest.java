@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.fuzz.Fuzz;
 import io.netty.buffer.Unpooled;
+import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -44,6 +45,18 @@ class MessagesFuzzTest {
                     assertArrayEquals(part.body(), bodyOf(part.body()));
                 }
             }
+        });
+    }
+
+    @Test
+    void binaryChunks() {
+        Buffer body = Buffer.buffer("hello");
+        List<byte[]> examples =
+                List.of(BinaryChunk.write(7, body, 0, 3), BinaryChunk.write(Message.MAX_ID, body, 3, 5));
+        Fuzz.run(INPUTS, examples, ProblemException.class, input -> {
+            Message.Part part = BinaryChunk.read(Unpooled.wrappedBuffer(input));
+            Buffer whole = Buffer.buffer(part.body()).appendString(part.more() ? "rest" : "");
+            assertArrayEquals(input, BinaryChunk.write(part.id(), whole, 0, part.body().length));
         });
     }
 

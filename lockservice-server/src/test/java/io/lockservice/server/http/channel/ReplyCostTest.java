@@ -55,7 +55,7 @@ class ReplyCostTest {
         long before = 0;
         for (int i = 0; i <= TIMES; i++) {
             RequestTransport.Body body = new RequestTransport.Body("application/json", JsonText.object(fields));
-            text.write(i, 200, headers, null, body, message -> {});
+            text.write(i, 200, headers, null, false, body, message -> {});
             // The first reply loads classes.
             before = i == 0 ? threads.getCurrentThreadAllocatedBytes() : before;
         }
