@@ -14,7 +14,7 @@ final class JetcdTest {
     /** A jetcd that was built for another major version of Vert.x compiles, but fails before it connects. */
     @Test
     void aCallReachesTheServer() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Client client = Client.builder()
                         .endpoints("http://127.0.0.1:" + server.getLocalPort())
                         .build()) {
