@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/base64"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,6 +21,9 @@ import (
 
 // A larger body goes by plain HTTP, so that it holds up no keep-alive on a thin line.
 const largestBody = 2 << 10
+
+// A binary chunk begins with 8 bytes for the id, and one that says whether more chunks follow.
+const chunkHead = 9
 
 // A line is thin if so many parts of one reply each take this long. Long replies then hold up all other calls.
 const slowParts, slowPart = 5, 100 * time.Millisecond
@@ -78,7 +82,7 @@ type message struct {
 	Headers map[string]string
 	// Body is part of the text that was parsed.
 	Body   []byte `json:"-"`
-	Base64 []byte
+	Chunk  []byte `json:"base64"`
 	More   bool
 	Credit int
 	Drain  bool
@@ -106,16 +110,22 @@ func encode(id int64, request *http.Request) []byte {
 
 // parse cuts the body out first, because reading it as JSON would be the client's main cost.
 func parse(text []byte) (m message, err error) {
+	// A binary chunk begins with its id, whose highest byte is 0. No JSON does.
+	if len(text) >= chunkHead && text[0] == 0 {
+		m.ID, m.More = int64(binary.BigEndian.Uint64(text)), text[chunkHead-1] == 1
+		m.Chunk = append(m.Chunk, text[chunkHead:]...)
+		return m, nil
+	}
 	if head, body, hasBody := bytes.Cut(text, []byte(`,"body":`)); hasBody {
 		text, m.Body = append(head, '}'), bytes.TrimSuffix(body, []byte("}"))
 	} else if head, rest, hasChunk := bytes.Cut(text, []byte(`,"base64":"`)); hasChunk {
 		chunk, tail, _ := bytes.Cut(rest, []byte(`"`))
-		m.Base64 = make([]byte, base64.StdEncoding.DecodedLen(len(chunk)))
-		length, err := base64.StdEncoding.Decode(m.Base64, chunk)
+		m.Chunk = make([]byte, base64.StdEncoding.DecodedLen(len(chunk)))
+		length, err := base64.StdEncoding.Decode(m.Chunk, chunk)
 		if err != nil {
 			return m, err
 		}
-		text, m.Base64 = append(head, tail...), m.Base64[:length]
+		text, m.Chunk = append(head, tail...), m.Chunk[:length]
 	}
 	err = json.Unmarshal(text, &m)
 	return m, err
@@ -304,7 +314,7 @@ func (c *channel) take(m message, size int) {
 	for name, value := range m.Headers {
 		reply.Header.Set(name, value)
 	}
-	if reply.chunks = append(reply.chunks, m.Base64); !m.More {
+	if reply.chunks = append(reply.chunks, m.Chunk); !m.More {
 		reply.Body = bytes.Join(append(reply.chunks, m.Body), nil)
 		c.end(m.ID, nil)
 	}

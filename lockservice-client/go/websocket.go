@@ -34,7 +34,7 @@ const largestMessage = 32 << 10
 // A frozen replica reads nothing, so a Close frame gets only this long to be written.
 const maxCloseTime = 100 * time.Millisecond
 
-// A webSocket carries the text messages of a channel. One goroutine may read, and any may send.
+// A webSocket carries the messages of a channel. One goroutine may read, and any may send.
 type webSocket struct {
 	conn   net.Conn
 	reader *bufio.Reader
@@ -57,6 +57,7 @@ func upgrade(conn net.Conn, at url.URL, token string) (_ *webSocket, status int)
 	request := &http.Request{URL: &at, Header: http.Header{
 		"Connection": {"Upgrade"}, "Upgrade": {"websocket"}, "Sec-WebSocket-Version": {"13"},
 		"Sec-WebSocket-Protocol": {"lockservice.v1"}, "Sec-WebSocket-Key": {key}, "Lockservice-Notices": {"drain"},
+		"Lockservice-Chunks": {"binary"},
 	}}
 	if token != "" {
 		request.Header.Set("Authorization", "Bearer "+token)

@@ -27,6 +27,9 @@ const isKeepAlive = ({ method, path }) => method === 'POST' && /^\/v1\/sessions\
 /** Any other header may mean something else on a channel. */
 const HEADER = /^(lockservice-[\w-]+|if-(none-)?match|idempotency-key|accept|content-type|prefer)$/;
 
+/** A binary chunk begins with 8 bytes for the id, and one that says whether more chunks follow. */
+const CHUNK_HEAD = 9;
+
 const BODY = Buffer.from(',"body":');
 
 /**
@@ -35,6 +38,11 @@ const BODY = Buffer.from(',"body":');
  * @param {Buffer} text
  */
 function parse(text) {
+    // A binary chunk begins with its id, whose highest byte is 0. No JSON does.
+    if (text[0] === 0) {
+        const message = { id: Number(text.readBigUInt64BE()), more: text[CHUNK_HEAD - 1] === 1 };
+        return { message, chunk: text.subarray(CHUNK_HEAD) };
+    }
     const at = text.indexOf(BODY);
     if (at < 0) return { message: JSON.parse(text.toString()) };
     return { message: JSON.parse(`${text.toString('utf8', 0, at)}}`), body: text.subarray(at + BODY.length, -1) };
@@ -156,7 +164,7 @@ class Channel {
 
     /** @param {Buffer} text */
     #take(text) {
-        const { message, body } = parse(text);
+        const { message, body, chunk } = parse(text);
         const { hello, drain, credit = 0, id, status, headers = {}, more } = message;
         if (drain && !this.isDraining) {
             this.isDraining = true;
@@ -179,7 +187,7 @@ class Channel {
         reply.status ||= status;
         if (body) reply.headers['content-type'] = status < 400 ? 'application/json' : 'application/problem+json';
         for (const name of Object.keys(headers)) reply.headers[name.toLowerCase()] = headers[name];
-        reply.parts.push(body ?? Buffer.from(message.base64 ?? '', 'base64'));
+        reply.parts.push(body ?? chunk ?? Buffer.from(message.base64 ?? '', 'base64'));
         if (more) return;
         this.#end(id);
         const { exchange, parts } = reply;

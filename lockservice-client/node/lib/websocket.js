@@ -1,5 +1,5 @@
 'use strict';
-// The text messages of a channel, by RFC 6455. Node's built-in WebSocket does not accept a client certificate.
+// The messages of a channel, by RFC 6455. Node's built-in WebSocket does not accept a client certificate.
 
 const { createHash, randomBytes, randomFillSync } = require('node:crypto');
 
@@ -40,6 +40,7 @@ function upgrade() {
         'sec-websocket-protocol': 'lockservice.v1',
         'sec-websocket-key': key,
         'lockservice-notices': 'drain',
+        'lockservice-chunks': 'binary',
     };
     return { headers, proof: createHash('sha1').update(`${key}${ACCEPT_SUFFIX}`).digest('base64') };
 }

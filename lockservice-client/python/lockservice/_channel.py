@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import math
 import re
+import struct
 import time
 from base64 import b64encode
 from binascii import a2b_base64
@@ -33,6 +34,9 @@ _TARGET = re.compile("(GET|PUT|POST|PATCH|DELETE) /v1/(?!.*push=)[!-~]*")
 # Any other header may mean something else on a channel.
 _HEADER = re.compile(r"(Lockservice-[A-Za-z-]+|If-(None-)?Match|Idempotency-Key|Accept|Content-Type|Prefer)\n[ -~]+")
 
+# A binary chunk begins with the id, and says whether more chunks follow.
+_CHUNK_HEAD = struct.Struct(">Q?")
+
 # The body is always the last field of a message. A chunk can have other fields behind it.
 _CONTENT = re.compile(rb',"(?:(body":)|base64":")')
 
@@ -58,6 +62,10 @@ def _is_counted(number: int) -> bool:
 
 def _parse(text: bytes) -> tuple[dict[str, Any], bytes, bool]:
     """Returns a message, its part of the body, and whether that is JSON. The JSON parser never sees that part."""
+    # A binary chunk begins with its id, whose highest byte is 0. No JSON does.
+    if text[0] == 0:
+        number, has_more = _CHUNK_HEAD.unpack_from(text)
+        return {"id": number, "more": has_more}, text[_CHUNK_HEAD.size :], False
     if found := _CONTENT.search(text):
         head, start = text[: found.start()], found.end()
         if found[1]:

@@ -1,4 +1,4 @@
-"""The text messages of a channel, by RFC 6455."""
+"""The messages of a channel, by RFC 6455."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class WebSocket:
         self.line.sendall(
             f"GET /v1/channel HTTP/1.1\r\nHost: {host}\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n{authorization}"
             f"Sec-WebSocket-Version: 13\r\nSec-WebSocket-Protocol: lockservice.v1\r\n"
-            f"Lockservice-Notices: drain\r\nSec-WebSocket-Key: {key}\r\n\r\n".encode()
+            f"Lockservice-Notices: drain\r\nLockservice-Chunks: binary\r\nSec-WebSocket-Key: {key}\r\n\r\n".encode()
         )
         while b"\r\n\r\n" not in self._unread and len(self._unread) < _READ_BYTES:
             self.receive()
