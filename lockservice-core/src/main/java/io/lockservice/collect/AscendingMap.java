@@ -98,7 +98,12 @@ public final class AscendingMap<V> {
 
     /** Passes the entries to {@code action} in the order of their keys. The action must not change the map. */
     public void forEach(EntryConsumer<V> action) {
-        for (int i = start; i < end; i++) {
+        forEachUpTo(Long.MAX_VALUE, action);
+    }
+
+    /** Same as {@link #forEach}, but visits no key above {@code lastKey}. */
+    public void forEachUpTo(long lastKey, EntryConsumer<V> action) {
+        for (int i = start; i < end && keys[i] <= lastKey; i++) {
             V value = valueAt(i);
             if (value != null) {
                 action.accept(keys[i], value);

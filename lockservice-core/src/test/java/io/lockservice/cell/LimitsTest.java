@@ -105,8 +105,9 @@ final class LimitsTest {
         known.put("AclRules.MAX", 2_000L);
         // These two bound a report, which is not replicated.
         known.putAll(Map.of("UngrantedUses.MAX", 500L, "UngrantedUses.MAX_EXAMINED", 20_000L));
-        // These two only save work.
-        known.putAll(Map.of("DeferredHashes.MAX_DEFERRED", 256L, "HistoryScope.BITS", 4_096L));
+        // These only save work.
+        known.putAll(Map.of(
+                "DeferredHashes.MAX_DEFERRED", 256L, "Final.MAX_DEFERRED_BYTES", 256L, "HistoryScope.BITS", 4_096L));
         // These constants affect how data is stored or read, not the data itself.
         known.putAll(Map.of(
                 "EventLog.BLOCK",

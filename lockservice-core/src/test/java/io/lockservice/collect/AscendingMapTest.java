@@ -46,6 +46,14 @@ class AscendingMapTest {
     }
 
     @Test
+    void itVisitsNoKeyAboveTheLastOne() {
+        List.of(1, 3, 5, 7).forEach(key -> map.put(key, key));
+        List<Integer> visited = new ArrayList<>();
+        map.forEachUpTo(5, (_, value) -> visited.add(value));
+        assertEquals(List.of(1, 3, 5), visited);
+    }
+
+    @Test
     void anEmptyMapHasNoFirstKey() {
         map.put(1, 1);
         map.remove(1);

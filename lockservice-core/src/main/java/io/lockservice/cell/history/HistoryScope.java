@@ -8,7 +8,8 @@ import java.util.function.Predicate;
  * Tests whether the change of a node can matter to the history, so that a command need not note the old values of other nodes.
  *
  * <p>A change matters only in a top-level directory that contains a rule, a version or a horizon, or if the root has a rule. This class is
- * a Bloom filter of those directories. It never removes one, and a false positive only costs time, so it is not replicated.
+ * a Bloom filter of those directories. It never removes one, and a false positive only costs time, so it is not replicated. Replicas can
+ * therefore have different filters. This is safe only because no command changes a node and then sets a rule.
  */
 final class HistoryScope implements Predicate<Name> {
     private static final int BITS = 4_096;

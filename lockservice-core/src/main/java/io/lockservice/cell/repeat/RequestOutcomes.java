@@ -146,14 +146,16 @@ public final class RequestOutcomes implements Table {
         return 64L + outcome.heapBytes();
     }
 
-    /** The heap of the outcomes that are forgotten when a call with this request id is executed, in bytes. Visits all outcomes of the replica. */
+    /** The heap of the outcomes that are forgotten when a call with this request id is executed, in bytes. Visits each of them. */
     public long bytesFreedBy(RequestId requestId) {
         OfReplica table = tables.get(requestId.replicaId());
         if (table == null || table.incarnation > requestId.incarnation()) {
             return 0;
         }
         long below = table.incarnation < requestId.incarnation() ? Long.MAX_VALUE : requestId.answeredBelow();
-        return total(table.outcomes, (callId, outcome) -> callId < below ? heapBytes(outcome) : 0);
+        long[] bytes = {0};
+        table.outcomes.forEachUpTo(below - 1, (_, outcome) -> bytes[0] += heapBytes(outcome));
+        return bytes[0];
     }
 
     /** The heap of the {@linkplain Outcome#LARGE_BYTES large} outcomes of the same replica that stay then. Visits all of its outcomes. */
