@@ -3,7 +3,9 @@ package io.lockservice.client.transport.channel;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.SequencedSet;
 
 /**
  * Schedules the outgoing messages of one channel. Keep-alives are sent immediately. Other requests are sent in order,
@@ -23,9 +25,10 @@ final class OutboundQueue {
     /** The requests that count as in progress and have messages left, in the order of their turns. */
     private final Deque<ChannelCall> sending = new ArrayDeque<>();
 
-    // The requests that wait for a place among those in progress, with the oldest first.
-    private final Deque<ChannelCall> heldCalls = new ArrayDeque<>();
-    private final Deque<ChannelCall> heldWaits = new ArrayDeque<>();
+    // The requests that wait for a place among those in progress, with the oldest first. Their number has no limit,
+    // and any of them can be cancelled, so removing one must not need a search.
+    private final SequencedSet<ChannelCall> heldCalls = new LinkedHashSet<>();
+    private final SequencedSet<ChannelCall> heldWaits = new LinkedHashSet<>();
     private long inFlightBytes;
     private int requests;
     private int waits;
@@ -49,7 +52,7 @@ final class OutboundQueue {
         }
     }
 
-    private Deque<ChannelCall> held(ChannelCall exchange) {
+    private SequencedSet<ChannelCall> held(ChannelCall exchange) {
         return exchange.waits() ? heldWaits : heldCalls;
     }
 
@@ -110,13 +113,14 @@ final class OutboundQueue {
 
     private void admit() {
         while (requests < maxRequests) {
-            ChannelCall call = heldCalls.peek();
-            ChannelCall wait = waits < maxWaits ? heldWaits.peek() : null;
+            ChannelCall call = heldCalls.isEmpty() ? null : heldCalls.getFirst();
+            ChannelCall wait = waits >= maxWaits || heldWaits.isEmpty() ? null : heldWaits.getFirst();
             ChannelCall next = wait == null || (call != null && call.id() < wait.id()) ? call : wait;
             if (next == null) {
                 return;
             }
-            sending.add(held(next).remove());
+            held(next).remove(next);
+            sending.add(next);
             requests++;
             waits += next.waits() ? 1 : 0;
         }

@@ -28,6 +28,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -550,6 +551,28 @@ class ChannelTest {
         assertEquals("/v1/again", replica.told().get(1).getString("path"));
         answer(replica.requests().get(1));
         assertTrue(again.succeeded());
+    }
+
+    /** The newest calls are cancelled first, which is the worst order for a queue that has to search for them. */
+    @Test
+    void manyHeldCallsCanBeCancelledInAnyOrder() {
+        get("/in-progress");
+        replica.hello(32, 1);
+        List<Promise<Void>> ends = new ArrayList<>();
+        Call held = new Call(A, Lane.CALL, HttpMethod.GET, "/held", Map.of(), null, 3_000);
+        for (int i = 0; i < 100_000; i++) {
+            ends.add(Promise.promise());
+            transport.send(held.with(3_000, new Push(_ -> {}, ends.getLast().future(), () -> {})));
+        }
+        get("/last");
+
+        Exception cancelled = new CancellationException();
+        ends.reversed().forEach(each -> each.fail(cancelled));
+        replica.say("{\"id\":2,\"status\":200,\"headers\":{}}");
+
+        assertEquals(
+                List.of("/in-progress", "/last"),
+                replica.told().stream().map(each -> each.getString("path")).toList());
     }
 
     private void helloWithBinaryChunks() {
