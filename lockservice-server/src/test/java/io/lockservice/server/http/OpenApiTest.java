@@ -47,6 +47,7 @@ final class OpenApiTest {
     private static final Set<String> COMMON = Set.of(
             "Cache-Control",
             "Content-Encoding",
+            "Content-Length",
             "Content-Range",
             "Content-Security-Policy",
             "Content-Type",
