@@ -47,7 +47,7 @@ class IncomingReaderTest {
                 read("{\"problem\":{\"code\":\"bad-request\",\"extra\":{\"detail\":\"x\"},\"detail\":\"no\"}}"));
     }
 
-    /** The messages are longer and shorter than the parser's buffer, and together they outlast several parsers. */
+    /** The messages are longer and shorter than the parser's buffer, and the reader replaces its parser several times. */
     @Test
     void oneReaderReadsMessagesOfAnyLength() throws ProtocolException {
         IncomingReader reader = new IncomingReader();
