@@ -235,6 +235,18 @@ groups:
           summary: 'The service {{ $labels.service }} in cell {{ $labels.cell }} has no instance that is up'
           runbook_url: docs/using/health.md#see-what-is-wrong
 
+      - alert: LockserviceJobOverdue
+        # A replica that is not ready may have missed a success.
+        expr: |
+          max by (job, cell) (
+            lockservice_jobs_overdue and on (job, cell, replica) lockservice_replica_ready == 1
+          ) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: 'In cell {{ $labels.cell }}, {{ $value }} scheduled jobs have not succeeded in time'
+          runbook_url: docs/using/jobs.md#monitor-jobs
+
       - alert: LockserviceChecksSkipped
         expr: |
           max by (job, cell) (

@@ -351,6 +351,22 @@ tests:
         eval_time: 2m
         exp_samples: [{labels: '{service="web"}', value: 1}]
 
+  - name: a job is overdue in one cell, briefly late in another, and overdue only for a replica that is cut off in a third
+    interval: 1m
+    input_series:
+      - {series: 'lockservice_replica_ready{cell="a",replica="1"}', values: 1x10}
+      - {series: 'lockservice_replica_ready{cell="b",replica="1"}', values: 1x10}
+      - {series: 'lockservice_replica_ready{cell="c",replica="1"}', values: 1x10}
+      - {series: 'lockservice_replica_ready{cell="c",replica="2"}', values: 0x10}
+      - {series: 'lockservice_jobs_overdue{cell="a",replica="1"}', values: 2x10}
+      - {series: 'lockservice_jobs_overdue{cell="b",replica="1"}', values: 0x3 1 1 0x4}
+      - {series: 'lockservice_jobs_overdue{cell="c",replica="1"}', values: 0x10}
+      - {series: 'lockservice_jobs_overdue{cell="c",replica="2"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (cell) (ALERTS{alertname="LockserviceJobOverdue",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{cell="a"}', value: 1}]
+
   - name: one replica cannot fetch keys for long, and another for a moment
     interval: 1m
     input_series:

@@ -8,6 +8,7 @@ import {useLive} from './live.js';
 import {Badge, Problem, clock, withSearch} from './parts.js';
 import {Events} from './events.js';
 import {History} from './history.js';
+import {Jobs} from './jobs.js';
 import {Locks} from './locks.js';
 import {Names} from './names.js';
 import {Overview} from './overview.js';
@@ -24,6 +25,7 @@ const PAGES = [
     ['names', 'Names', Names, 'M4 5h6l2 3h8v11H4z'],
     ['history', 'History', History, 'M4 5v4h4M4.6 9A8 8 0 1 1 4 12.5M12 8v4l3 2'],
     ['locks', 'Locks', Locks, 'M6 11h12v9H6zM8.5 11V8a3.5 3.5 0 0 1 7 0v3'],
+    ['jobs', 'Jobs', Jobs, 'M5 6h14v14H5zM8 4v4M16 4v4M9 14l2 2 4-4'],
     ['sessions', 'Sessions', Sessions, 'M12 11a3.5 3.5 0 1 0 0-7 3.5 3.5 0 0 0 0 7M5 20a7 7 0 0 1 14 0'],
     ['services', 'Services', Services, 'M12 8V4M12 20v-4M8 12H4M20 12h-4M12 8a4 4 0 1 0 0 8 4 4 0 0 0 0-8'],
     ['quotas', 'Quotas', Quotas, 'M12 4a8 8 0 1 0 8 8h-8zM15 3.5a8 8 0 0 1 5.5 5.5H15z'],

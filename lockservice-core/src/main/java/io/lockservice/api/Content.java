@@ -68,6 +68,13 @@ public final class Content {
         return storage.equals(other.storage);
     }
 
+    /** Whether the content begins with these bytes. Content that is stored in {@link Pieces} never does. */
+    boolean startsWith(byte[] start) {
+        return storage instanceof byte[] bytes
+                && bytes.length >= start.length
+                && Arrays.equals(bytes, 0, start.length, start, 0, start.length);
+    }
+
     /** The length in bytes. */
     public int length() {
         return Pieces.length(storage);

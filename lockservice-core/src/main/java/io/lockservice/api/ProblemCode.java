@@ -92,7 +92,7 @@ public enum ProblemCode {
             Decided.BY_STATE_MACHINE,
             "The lock has no such holder",
             "A session can release only locks that it holds or is waiting for. A forced release fails with this error if no"
-                    + " current holder has one of the specified tokens."),
+                    + " current holder has one of the specified tokens. The result of a job's run fails with it if another run has begun."),
     NODE_EXISTS(
             409, Decided.BY_STATE_MACHINE, "The node exists", "Use a different name, or write to the existing node."),
     NOT_EMPTY(
@@ -110,6 +110,22 @@ public enum ProblemCode {
             Decided.BY_STATE_MACHINE,
             "Not a directory",
             "The name, or one of its ancestors, refers to a file. Only locks can exist below a file. Use a different name."),
+    NOT_A_JOB(
+            409,
+            Decided.BY_REQUEST,
+            "Not the record of a job",
+            "A job keeps its record in the file with its name, but that name is a directory or a file with other content. Give the"
+                    + " job a different name, or delete the file."),
+    TICK_FAILED(
+            409,
+            Decided.BY_REQUEST,
+            "All attempts of the tick have failed",
+            "`detail` describes the last failure. The next tick gets new attempts. To run this tick again, allow more attempts."),
+    TICK_SUPERSEDED(
+            409,
+            Decided.BY_REQUEST,
+            "A later tick has begun",
+            "A job never goes back to an earlier tick. If the later tick was a mistake, delete the job's file."),
     CANNOT_ROLL_BACK(
             409,
             Decided.BEFORE_REPLICATION,

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.lockservice.local.LocalCell;
 import io.lockservice.process.Browser;
 import io.lockservice.process.Waiting;
+import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -97,6 +98,39 @@ class ConsoleTest {
             browser.checkAndSave(page[2]);
         }
         assertEquals(List.of(), browser.complaints());
+    }
+
+    @Test
+    @Order(1)
+    void anOperatorFindsAFailedJobAndDeletesItsRecord() throws Exception {
+        runJob("backup", true);
+        runJob("invoices", false);
+        browser.go("jobs", "<b>no disk");
+        browser.awaitRows("/ls/test/cron/invoices 7 failed", "/ls/test/cron/backup 7 completed");
+        browser.await("on batch-1, in ");
+        browser.checkAndSave("jobs");
+
+        browser.type("Name, status, host or failure", " No Disk ");
+        browser.awaitRows("/ls/test/cron/invoices 7 failed");
+        browser.button("Delete");
+        browser.dialogButton("Delete");
+        browser.await("No job has that in its name");
+        calls.send("DELETE", "/v1/nodes/ls/local/cron?recursive=true", "");
+        assertEquals(List.of(), browser.complaints());
+    }
+
+    private static void runJob(String name, boolean succeeds) throws Exception {
+        JsonObject grant = calls.send(
+                "PUT", "/v1/locks/ls/local/cron/" + name, "{\"leaseMs\":60000}", "Lockservice-Host", "batch-1");
+        String job = "/v1/jobs/ls/local/cron/" + name;
+        calls.send(
+                "POST", job, "{\"tick\":7,\"maxAttempts\":1}", "Lockservice-Sequencer", grant.getString("sequencer"));
+        calls.send(
+                "PUT",
+                job,
+                JsonObject.of("token", grant.getLong("token"), "succeeded", succeeds, "message", "<b>no disk")
+                        .encode());
+        calls.send("DELETE", grant.getString("release"), "");
     }
 
     @Test

@@ -55,9 +55,11 @@ final class PackagesReferenceTest {
                         "Adapters and test support",
                         "shedlock|metrics|spring|springcloud|stork|grpc|vertx|testkit|certs"),
                 new Layer("The implementation of LockService", "service"),
-                new Layer("Recipes", "coordination|registry|threadlock|fencing|internal\\.election|internal\\.shard"),
+                new Layer(
+                        "Recipes",
+                        "coordination|registry|threadlock|fencing|internal\\.election|internal\\.job|internal\\.shard"),
                 new Layer("Locks and files", "lock|internal\\.lock|node|txn|watch|history"),
-                new Layer("Client and sessions", "|engine|calls|time|internal(?!\\.election|\\.shard|\\.lock)"),
+                new Layer("Client and sessions", "|engine|calls|time|internal(?!\\.election|\\.job|\\.shard|\\.lock)"),
                 new Layer("Transport and basics", "transport|protocol|credentials|observe|internal\\.log"));
     }
 

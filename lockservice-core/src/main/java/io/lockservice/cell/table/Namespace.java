@@ -1,5 +1,6 @@
 package io.lockservice.cell.table;
 
+import io.lockservice.api.JobFile;
 import io.lockservice.api.Name;
 import io.lockservice.check.Check;
 import io.lockservice.request.NameRange;
@@ -43,6 +44,7 @@ public final class Namespace implements Table {
     private final TreeSet<Name> contended = new TreeSet<>();
     private final TreeSet<Name> grantable = new TreeSet<>();
     private final TreeSet<Name> emptied = new TreeSet<>();
+    private final TreeSet<Name> jobs = new TreeSet<>();
 
     /** How many queues have each length above 0. */
     private final TreeMap<Integer, Integer> queueLengths = new TreeMap<>();
@@ -215,6 +217,11 @@ public final class Namespace implements Table {
         restricted += (isRestricted(node) ? 1 : 0) - (before != null && isRestricted(before) ? 1 : 0);
         index(node.name(), before == null ? Lock.NEW : before.lock(), node.lock());
         index(emptied, node.name(), before != null && before.isEmptied(), node.isEmptied());
+        index(
+                jobs,
+                node.name(),
+                before != null && JobFile.isRecord(before.content()),
+                JobFile.isRecord(node.content()));
     }
 
     /** The creator pays for a node, and each user of its lock for itself. */
@@ -259,6 +266,7 @@ public final class Namespace implements Table {
         observer.changed(name, false);
         index(name, gone.lock(), Lock.NEW);
         index(emptied, name, gone.isEmptied(), false);
+        index(jobs, name, JobFile.isRecord(gone.content()), false);
     }
 
     private void changed(Name name, @Nullable Node before) {
@@ -396,6 +404,25 @@ public final class Namespace implements Table {
 
     private static Name beyond(Name name) {
         return new Name(name.path() + BEYOND);
+    }
+
+    /** The records of the jobs at and below {@code top} in name order, beginning after {@code after} unless that is null. */
+    public Stream<JobFile> jobs(Name top, @Nullable Name after) {
+        NavigableSet<Name> later = after == null ? jobs : jobs.tailSet(after, false);
+        Name start = new Name(top.path() + "/");
+        NavigableSet<Name> fromStart = after == null || after.compareTo(start) < 0 ? jobs.tailSet(start, true) : later;
+        // The stream of a subset would count its elements first, so this method iterates.
+        Iterator<Name> rest = fromStart.iterator();
+        Stream<Name> below =
+                Stream.generate(() -> rest.hasNext() ? rest.next() : top).takeWhile(top::isAbove);
+        return Stream.concat(Stream.of(top).filter(later::contains), below).map(name -> {
+            Node node = at(name);
+            List<Lock.Hold> holders = node.lock().holders();
+            return new JobFile(
+                    name,
+                    node.content(),
+                    holders.isEmpty() ? 0 : holders.getFirst().token());
+        });
     }
 
     /** The names after {@code after} in order, or all if that is null. */

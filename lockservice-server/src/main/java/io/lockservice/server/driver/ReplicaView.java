@@ -1,6 +1,7 @@
 package io.lockservice.server.driver;
 
 import io.lockservice.api.Content;
+import io.lockservice.api.JobFile;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
@@ -15,13 +16,14 @@ import io.lockservice.request.UngrantedUse;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What a port may learn of its replica without a call of a client.
  *
  * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #inspect}, {@link #mayRead},
- * {@link #entryPoints}, {@link #ungrantedUses}, {@link #contentOf}, {@link #originOf}, {@link #sizeOf}, {@link #newestEvents}, {@link #onSessionsEnded} and {@link #checkpointProgress}. Any thread may call the other methods.
+ * {@link #entryPoints}, {@link #ungrantedUses}, {@link #contentOf}, {@link #originOf}, {@link #jobs}, {@link #sizeOf}, {@link #newestEvents}, {@link #onSessionsEnded} and {@link #checkpointProgress}. Any thread may call the other methods.
  */
 public interface ReplicaView {
     /** The response to the calls that are open when the replica stops. */
@@ -89,6 +91,14 @@ public interface ReplicaView {
     /** Where a session was opened; null if this replica does not have it, or not yet. */
     default @Nullable SessionOrigin originOf(String session) {
         return SessionOrigin.UNKNOWN;
+    }
+
+    /**
+     * The records of the jobs at and below {@code top}, regardless of who may read them. They are in name order, and begin after
+     * {@code after} unless that is null. The stream is lazy, so consume it before the replica's next step.
+     */
+    default Stream<JobFile> jobs(Name top, @Nullable Name after) {
+        return Stream.empty();
     }
 
     /** All events after a position, also those that the log has dropped. Null unless they are all from the replica's last step. */

@@ -38,6 +38,9 @@ import io.lockservice.server.http.resource.cell.MemberList;
 import io.lockservice.server.http.resource.event.EventsResource;
 import io.lockservice.server.http.resource.history.HistoryResource;
 import io.lockservice.server.http.resource.history.RollbackResource;
+import io.lockservice.server.http.resource.job.JobMetrics;
+import io.lockservice.server.http.resource.job.JobsResource;
+import io.lockservice.server.http.resource.job.RunsResource;
 import io.lockservice.server.http.resource.lock.HandlesResource;
 import io.lockservice.server.http.resource.lock.LocksResource;
 import io.lockservice.server.http.resource.lock.SequencersResource;
@@ -75,6 +78,8 @@ final class Routes {
         var channel = new ChannelResource(channels);
         var events = new EventsResource(server.replica());
         var handles = new HandlesResource();
+        var jobs = new JobsResource(settings.cell(), server.replica());
+        var runs = new RunsResource(server.replica());
         var services = new ServicesResource(view);
         var instances = new InstanceWrites(view, settings.cell(), settings.checkNetworks());
         var drains = new Drains(view);
@@ -94,8 +99,10 @@ final class Routes {
         var quotas = new QuotasResource(admission, settings.replica(), settings.values());
         var health = new HealthResource(server.replica());
         var mayStop = new MayStopResource(admission, server.replica(), settings.replica(), settings.values());
-        var metrics =
-                new MetricsResource(httpMetrics::text, new ServiceMetrics(view, settings.cell(), settings.replica()));
+        var metrics = new MetricsResource(
+                httpMetrics::text,
+                new ServiceMetrics(view, settings.cell(), settings.replica()),
+                new JobMetrics(settings.cell(), settings.replica(), server.replica()));
         // The router tries one path after the other, so the busiest come first.
         return new RouteTable(
                 new Route(GET, "/v1/files/{name}", FilesResource::read, QUERY, ANY_TYPE),
@@ -119,6 +126,10 @@ final class Routes {
                 new Route(GET, "/v1/services", exchange -> ServiceLists.list(exchange, view), QUERY),
                 new Route(GET, "/v1/discovery/prometheus", discovery::prometheus, QUERY),
                 new Route(GET, "/v1/discovery/traefik", discovery::traefik, QUERY),
+                new Route(POST, "/v1/jobs/{name}", runs::begin),
+                new Route(PUT, "/v1/jobs/{name}", runs::finish),
+                new Route(GET, "/v1/jobs/{name}", jobs::show, QUERY),
+                new Route(GET, "/v1/jobs", jobs::list, QUERY),
                 new Route(GET, "/v1/sessions", sessions::list, QUERY),
                 new Route(POST, "/v1/sessions", sessions::open, OPENS_SESSION),
                 new Route(GET, "/v1/sessions/{session}", sessions::show, SECRET_ID, QUERY),

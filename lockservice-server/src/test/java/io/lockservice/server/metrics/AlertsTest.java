@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.Programs;
+import io.lockservice.server.http.resource.job.JobMetrics;
 import io.lockservice.server.http.resource.monitoring.ServiceMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -76,6 +77,7 @@ final class AlertsTest {
         }
         assertFalse(used.isEmpty());
         used.removeIf(name -> name.startsWith("jvm_gc_pause") || name.equals(ServiceMetrics.NAME));
+        used.removeIf(name -> JobMetrics.HEADERS.contains("# TYPE " + name + " "));
         try (ReplicaMetrics metrics = new ReplicaMetrics("paris", 1, Path.of("."), new ScriptedSources().sources())) {
             used.removeAll(new Exposed(metrics.text()).names());
         }

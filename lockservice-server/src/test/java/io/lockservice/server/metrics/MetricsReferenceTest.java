@@ -4,6 +4,7 @@ import static io.lockservice.reference.ReferencePage.findAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.reference.ReferencePage;
+import io.lockservice.server.http.resource.job.JobMetrics;
 import io.lockservice.server.http.resource.monitoring.ServiceMetrics;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ final class MetricsReferenceTest {
             "dns",
             "zookeeper",
             "service|checks",
+            "job",
             ".*");
 
     /** The labels that have a fixed set of values. */
@@ -32,7 +34,7 @@ final class MetricsReferenceTest {
 
     private static String scrape() {
         try (ReplicaMetrics metrics = new ReplicaMetrics("paris", 1, Path.of("."), new ScriptedSources().sources())) {
-            return metrics.text() + ServiceMetrics.HEADER;
+            return metrics.text() + JobMetrics.HEADERS + ServiceMetrics.HEADER;
         }
     }
 

@@ -40,6 +40,7 @@ record ConsoleFile(String type, Buffer content, String tag) {
             "history.js",
             "html.js",
             "instance.js",
+            "jobs.js",
             "json.js",
             "keeping.js",
             "listing.js",

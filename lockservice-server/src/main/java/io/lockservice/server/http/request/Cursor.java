@@ -1,5 +1,6 @@
 package io.lockservice.server.http.request;
 
+import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
 import java.nio.ByteBuffer;
@@ -31,6 +32,15 @@ public final class Cursor {
                     .decode(ByteBuffer.wrap(bytes))
                     .toString();
         } catch (IllegalArgumentException | CharacterCodingException e) {
+            throw notACursor();
+        }
+    }
+
+    /** The name in a decoded cursor, or null if that is empty. Throws a bad request if it is not a name in this cell. */
+    public static @Nullable Name name(String key, String cell) {
+        try {
+            return key.isEmpty() ? null : Name.parse(key, cell);
+        } catch (ProblemException e) {
             throw notACursor();
         }
     }

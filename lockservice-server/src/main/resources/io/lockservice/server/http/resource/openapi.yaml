@@ -45,6 +45,8 @@ tags:
     description: Locks and ephemeral nodes belong to a session, which expires if it is not kept alive.
   - name: locks
     description: A lock has one holder, or several that share it.
+  - name: jobs
+    description: A scheduled job completes once for each tick, on one of the hosts that start it.
   - name: files
     description: Small files, read and written as a whole.
   - name: nodes
@@ -420,6 +422,125 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/CheckedSequencer'}
               example: {valid: true, name: /ls/local/app/leader, mode: exclusive, token: 1, lockGeneration: 1}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/jobs/{name}:
+    parameters:
+      - name: name
+        in: path
+        required: true
+        description: the name of the job's lock, and of the file with its record
+        schema: {type: string}
+        example: /ls/local/app/report
+      - $ref: '#/components/parameters/Timeout'
+    post:
+      operationId: beginTick
+      tags: [jobs]
+      summary: Ask whether a tick is due, or begin a run of it
+      description: >-
+        Without a sequencer, the request changes nothing. With the sequencer of the job's exclusive lock, it begins a run if the tick is
+        due. Each grant of the lock can begin one run. You can repeat the request safely, and need no idempotency key.
+      parameters:
+        - $ref: '#/components/parameters/Sequencer'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/TickRequest'}
+            example: {tick: 20270131, everyMs: 86400000}
+      responses:
+        '200':
+          description: >-
+            The status is `completed` if any host has completed the tick. Otherwise it is `running` if you have begun a run, or `due` if you
+            have only asked.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/TickState'}
+              example: {name: /ls/local/app/report, tick: 20270131, status: due}
+        '409': {$ref: '#/components/responses/Problem', description: '`tick-failed`, `tick-superseded` or `not-a-job`'}
+        default: {$ref: '#/components/responses/Problem'}
+    put:
+      operationId: recordRun
+      tags: [jobs]
+      summary: Record the result of a run
+      description: >-
+        Send this request before you release the lock. It also succeeds after the lock was lost, unless another run has begun. You can
+        repeat the request safely, and need no idempotency key.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RunResult'}
+            example: {token: 2, succeeded: true}
+      responses:
+        '200':
+          description: The result is recorded. The status is `completed`, `due` if the tick has attempts left, or `failed`.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/TickState'}}}
+        '409': {$ref: '#/components/responses/Problem', description: '`not-held`: another run has begun. Or `not-a-job`'}
+        default: {$ref: '#/components/responses/Problem'}
+    get:
+      operationId: getJob
+      tags: [jobs]
+      summary: Show the record of a job
+      description: To delete the record, delete the node with this name.
+      parameters:
+        - $ref: '#/components/parameters/Consistency'
+        - $ref: '#/components/parameters/MaxStale'
+      responses:
+        '200':
+          description: The record.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}
+        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`: the job has never run'}
+        '409': {$ref: '#/components/responses/Problem', description: '`not-a-job`'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/jobs:
+    parameters:
+      - $ref: '#/components/parameters/Timeout'
+    get:
+      operationId: listJobs
+      tags: [jobs]
+      summary: List the jobs that you may read
+      parameters:
+        - name: prefix
+          in: query
+          description: only jobs at or below this name
+          schema: {type: string}
+          example: /ls/local/app
+        - name: overdue
+          in: query
+          description: only jobs that are overdue. A page can then be empty although it is not the last
+          schema: {type: boolean}
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Consistency'
+        - $ref: '#/components/parameters/MaxStale'
+      responses:
+        '200':
+          description: The jobs, sorted by name.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-State-Age-Ms: {$ref: '#/components/headers/StateAge'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/JobPage'}}}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/files/{name}:
@@ -2946,6 +3067,86 @@ components:
       properties:
         locks: {type: array, items: {$ref: '#/components/schemas/Lock'}}
         next: {$ref: '#/components/schemas/Next'}
+    TickRequest:
+      type: object
+      description: Send either `tick`, or both `everyMs` and `timeMs`.
+      additionalProperties: false
+      properties:
+        tick: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: a later tick must have a larger number}
+        everyMs:
+          type: integer
+          format: int64
+          minimum: 1000
+          maximum: 3153600000000
+          description: the shortest interval between two starts by your scheduler
+        timeMs:
+          type: integer
+          format: int64
+          minimum: 1
+          maximum: 9007199254740991
+          description: >-
+            when your scheduler has started the job, in milliseconds since 1970. The cell derives the tick from it, so send the same value in
+            all requests of one start. It may be at most five minutes ahead of the replica's clock
+        maxAttempts: {type: integer, minimum: 1, maximum: 1000, description: the number of runs of the tick on all hosts together. Defaults to 3}
+        overdueMs:
+          type: integer
+          format: int64
+          minimum: 1000
+          maximum: 3153600000000
+          description: how long after a success the job is overdue. Defaults to 1.5 times `everyMs`, and otherwise to never
+    RunResult:
+      type: object
+      required: [token, succeeded]
+      additionalProperties: false
+      properties:
+        token: {type: integer, format: int64, minimum: 1, description: the token of the grant that has begun the run}
+        succeeded: {type: boolean}
+        message: {type: string, description: why the run has failed. The cell keeps the first 256 characters}
+    TickState:
+      type: object
+      required: [name, tick, status]
+      properties:
+        name: {type: string}
+        tick: {type: integer, format: int64}
+        status: {$ref: '#/components/schemas/TickStatus'}
+        attempt: {type: integer, description: 'the number of the run that has begun, from 1'}
+        retryAfterMs: {type: integer, format: int64, description: how long to pause before you wait for the lock again}
+    TickStatus:
+      type: string
+      enum: [due, running, completed, failed]
+    Job:
+      type: object
+      description: '`tick`, `status` and `attempts` describe the latest tick that has begun.'
+      required: [name, tick, status, attempts, maxAttempts, everyMs, overdue, overdueAt]
+      properties:
+        name: {type: string}
+        tick: {type: integer, format: int64}
+        status: {$ref: '#/components/schemas/TickStatus'}
+        attempts: {type: integer}
+        maxAttempts: {type: integer}
+        everyMs: {type: [integer, 'null'], format: int64}
+        overdue: {type: boolean}
+        overdueAt: {type: [string, 'null'], format: date-time, description: when the job becomes overdue unless a run succeeds}
+        running: {$ref: '#/components/schemas/JobRun'}
+        lastSuccess: {$ref: '#/components/schemas/JobRun'}
+        lastFailure: {$ref: '#/components/schemas/JobRun'}
+    JobRun:
+      type: object
+      required: [tick, attempt, token, host, startedAt, durationMs, message]
+      properties:
+        tick: {type: integer, format: int64}
+        attempt: {type: integer}
+        token: {type: integer, format: int64}
+        host: {type: string, description: 'the host name of the session that held the lock, or else its address'}
+        startedAt: {type: string, format: date-time}
+        durationMs: {type: [integer, 'null'], format: int64, description: null if the run has not recorded a result}
+        message: {type: string, description: why the run has failed}
+    JobPage:
+      type: object
+      required: [jobs]
+      properties:
+        jobs: {type: array, items: {$ref: '#/components/schemas/Job'}}
+        next: {$ref: '#/components/schemas/Next'}
     CheckedSequencer:
       type: object
       required: [valid]
@@ -3692,6 +3893,9 @@ components:
         - not-empty
         - not-a-file
         - not-a-directory
+        - not-a-job
+        - tick-failed
+        - tick-superseded
         - cannot-roll-back
         - change-in-progress
         - replica-exists

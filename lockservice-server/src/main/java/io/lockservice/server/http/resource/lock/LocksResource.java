@@ -221,7 +221,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
         Query query = exchange.query();
         String prefix = query.text("prefix");
         int limit = query.limit();
-        Name after = parseCursor(exchange, query.after());
+        Name after = Cursor.name(query.after(), cell);
         int entries = parseMaxEntries(query);
         boolean contended = query.flag("contended");
         long maxStaleMs = query.finishWithMaxStaleMs();
@@ -251,13 +251,5 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
                 Cursor.next(json, page.next());
             });
         });
-    }
-
-    private static @Nullable Name parseCursor(Exchange exchange, String key) {
-        try {
-            return key.isEmpty() ? null : exchange.name(key);
-        } catch (ProblemException e) {
-            throw Cursor.notACursor();
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.lockservice.server.http.resource.monitoring;
 
 import io.lockservice.api.Name;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.resource.job.JobMetrics;
 import io.lockservice.server.registry.Listing;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -15,12 +16,14 @@ public final class MetricsResource {
 
     private final Supplier<String> metrics;
     private final ServiceMetrics services;
+    private final JobMetrics jobs;
 
     /** The length of the metrics that are the same for all callers, when they were last written. */
     private volatile int commonBytes = 64 << 10;
 
     /** {@code metrics} writes all current metrics. This may block. */
-    public MetricsResource(Supplier<String> metrics, ServiceMetrics services) {
+    public MetricsResource(Supplier<String> metrics, ServiceMetrics services, JobMetrics jobs) {
+        this.jobs = jobs;
         this.services = services;
         this.metrics = metrics;
     }
@@ -33,8 +36,9 @@ public final class MetricsResource {
         if (exchange.turn().mustWait(bytes)) {
             return;
         }
+        Supplier<String> overdueJobs = jobs.read(exchange.caller().principal());
         Vertx.currentContext()
-                .executeBlocking(() -> write(readable, bytes))
+                .executeBlocking(() -> write(readable, overdueJobs, bytes))
                 .onComplete(written -> exchange.guard(() -> {
                     if (written.failed()) {
                         throw new IllegalStateException("the metrics could not be written", written.cause());
@@ -43,8 +47,8 @@ public final class MetricsResource {
                 }));
     }
 
-    private Buffer write(Map<Name, Listing> readable, int bytes) {
-        Buffer text = Buffer.buffer(bytes).appendString(metrics.get());
+    private Buffer write(Map<Name, Listing> readable, Supplier<String> overdueJobs, int bytes) {
+        Buffer text = Buffer.buffer(bytes).appendString(metrics.get()).appendString(overdueJobs.get());
         commonBytes = text.length();
         services.write(readable, text);
         return text;
