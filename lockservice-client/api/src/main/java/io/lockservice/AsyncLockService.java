@@ -57,6 +57,12 @@ public interface AsyncLockService {
         return startCandidacy(name, work, options.toArray(LockOption[]::new));
     }
 
+    /**
+     * Completes one tick of a scheduled job, like {@link LockService#once}. The work runs on one of the client's threads. Cancelling the
+     * future interrupts it.
+     */
+    CompletableFuture<Boolean> requestOnce(String name, Tick tick, JobWork work, LockOption... options);
+
     /** See {@link LockService#ownShards}. */
     CompletableFuture<Shards> ownShards(String directory, int count, Shards.Work work, LockOption... options);
 

@@ -61,7 +61,8 @@ public interface LockOption {
      * the stop timeout expires is interrupted and logged, but keeps its lock. Only {@link #maxHold} ends a hold. A stop timeout that is
      * shorter than the client timeout shortens only the grace period.
      *
-     * <p>By default, the grace period is half the client timeout, and the stop timeout is the client timeout, or 30 s for a shard.
+     * <p>By default, the grace period is half the client timeout, and the stop timeout is the client timeout, or 30 s for a shard. For a
+     * {@linkplain LockService#once job}, the stop timeout is how long a shutdown waits for the run, which it does not interrupt.
      */
     static LockOption stopTimeout(Duration timeout) {
         return new Options.StopTimeout(timeout);

@@ -137,6 +137,30 @@ public interface LockService extends AutoCloseable {
     }
 
     /**
+     * Completes one tick of a scheduled job on one of the hosts that make this call. Call this method from your own scheduler on every host.
+     * One host runs {@code work} on the calling thread, under the lock {@code name}, and the others wait as standbys. If the run fails or its
+     * host dies, a standby runs the same tick. A host whose run has failed becomes a standby again after a pause.
+     *
+     * <p>The call returns when any host has completed the tick. A completed tick never runs again, and neither does an older one. The call
+     * keeps trying during an outage until the next tick is due, even if this client has never reached the cell. If it fails after a run of
+     * its own has failed, the exception of that run is attached as a suppressed exception.
+     *
+     * @param name the name of the job's lock, and of the file in which the cell keeps the job's record
+     * @param options {@link LockOption#note}, {@link LockOption#lockDelay}, {@link LockOption#maxHold}, {@link LockOption#stopMargin} or
+     *     {@link LockOption#stopTimeout}
+     * @return true if this call has completed the tick, or false if another call has
+     * @throws CellException with the code {@code tick-failed} if all attempts have failed, or {@code tick-superseded} if a later tick has
+     *     begun
+     * @throws LockBusyException if another run still holds the lock when the next tick is due
+     */
+    boolean once(String name, Tick tick, JobWork work, LockOption... options) throws InterruptedException;
+
+    /** Same as {@link #once(String, Tick, JobWork, LockOption...)} without options. This overload accepts a Kotlin trailing lambda. */
+    default boolean once(String name, Tick tick, JobWork work) throws InterruptedException {
+        return once(name, tick, work, new LockOption[0]);
+    }
+
+    /**
      * Joins a group of processes that divide {@code count} shards evenly among themselves, and runs the callback {@code work} for each
      * shard that is assigned to this process. Each shard is an election named {@code DIRECTORY/shards/NUMBER} that uses
      * {@link LockOption#retryOnError}.

@@ -175,11 +175,11 @@ class ArchitectureTest {
             onlyClass("LockServiceAutoRegistration", "org.springframework.boot..", "org.springframework.context..");
 
     @ArchTest
-    static final ArchRule ONLY_LEASES_AND_CERTIFICATES_NEED_THE_WALL_CLOCK = noClasses()
+    static final ArchRule ONLY_LEASES_TICKS_AND_CERTIFICATES_NEED_THE_WALL_CLOCK = noClasses()
             .that()
             .doNotHaveFullyQualifiedName("io.lockservice.client.LockServiceClient")
             .and()
-            .resideOutsideOfPackage("..client.certs..")
+            .resideOutsideOfPackages("..client.certs..", "..client.internal.job")
             .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()

@@ -18,6 +18,7 @@ public final class Paths {
     public static final String HANDLES = "/v1/handles";
     public static final String HISTORY = "/v1/history";
     public static final String HISTORY_RULES = "/v1/history-rules";
+    public static final String JOBS = "/v1/jobs";
     public static final String LOCKS = "/v1/locks";
     public static final String NODES = "/v1/nodes";
     public static final String ROLLBACK = "/v1/rollback";
@@ -42,6 +43,11 @@ public final class Paths {
     /** The lock of a node. */
     public static String lock(String name) {
         return LOCKS + PercentText.encode(name);
+    }
+
+    /** The record of a scheduled job. */
+    public static String job(String name) {
+        return JOBS + PercentText.encode(name);
     }
 
     /** The names of a node's ACLs. */

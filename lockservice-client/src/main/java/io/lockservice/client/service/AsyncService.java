@@ -6,6 +6,7 @@ import io.lockservice.ElectionCandidate;
 import io.lockservice.Endpoint;
 import io.lockservice.Hold;
 import io.lockservice.InstanceOption;
+import io.lockservice.JobWork;
 import io.lockservice.Leader;
 import io.lockservice.LeaderWork;
 import io.lockservice.Listener;
@@ -14,6 +15,7 @@ import io.lockservice.LockService;
 import io.lockservice.Registration;
 import io.lockservice.Shards;
 import io.lockservice.Subscription;
+import io.lockservice.Tick;
 import io.lockservice.WriteOption;
 import io.lockservice.client.internal.log.PlainLog;
 import io.vertx.core.buffer.Buffer;
@@ -81,6 +83,15 @@ record AsyncService(Calls calls, Locks locks, Files files, Services services) im
             }
         });
         return ended;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> requestOnce(String name, Tick tick, JobWork work, LockOption... options) {
+        try {
+            return new JobRuns(locks, name, tick, work, List.of(options)).completeInBackground();
+        } catch (IllegalArgumentException invalid) {
+            return CompletableFuture.failedFuture(invalid);
+        }
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.lockservice.ElectionCandidate;
 import io.lockservice.Endpoint;
 import io.lockservice.Hold;
 import io.lockservice.InstanceOption;
+import io.lockservice.JobWork;
 import io.lockservice.Leader;
 import io.lockservice.LeaderWork;
 import io.lockservice.Listener;
@@ -16,6 +17,7 @@ import io.lockservice.LockService;
 import io.lockservice.Registration;
 import io.lockservice.Shards;
 import io.lockservice.Subscription;
+import io.lockservice.Tick;
 import io.lockservice.WriteOption;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
@@ -127,6 +129,16 @@ final class BlockingService implements LockService {
             calls.client.closing().closeAfterWork("the candidacy for " + name, candidacy::end);
             throw e;
         }
+    }
+
+    @Override
+    public boolean once(String name, Tick tick, JobWork work, LockOption... options) throws InterruptedException {
+        if (transactions.current() != null) {
+            throw new IllegalStateException(
+                    "the job " + name
+                            + " would be recorded before this thread's transaction commits; begin the transaction inside the job");
+        }
+        return new JobRuns(locks, name, tick, work, List.of(options)).complete();
     }
 
     @Override

@@ -339,6 +339,11 @@ final class ClientHold implements Hold, Resource {
         }
     }
 
+    /** See {@link HoldMachine#interruptOnLoss}. */
+    boolean interruptOnLoss(@Nullable Thread thread) {
+        return machine.interruptOnLoss(thread);
+    }
+
     // The following methods must be called on the event loop.
 
     /**

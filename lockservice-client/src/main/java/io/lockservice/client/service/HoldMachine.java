@@ -21,6 +21,11 @@ final class HoldMachine {
     /** The reason for the stop or the loss. */
     private volatile @Nullable String reason;
 
+    /** The thread that runs a job under the hold, or null. */
+    private @Nullable Thread worker;
+
+    private boolean hasInterruptedWorker;
+
     /** {@code leader} is null for a lock outside an election. */
     HoldMachine(Calls calls, @Nullable LeaderThread leader, long graceMs) {
         this.graceMs = graceMs;
@@ -94,9 +99,18 @@ final class HoldMachine {
             keepJvmFor(leader);
             leader.interrupt();
             leader.term.lost(cause);
+        } else if (worker != null) {
+            hasInterruptedWorker = true;
+            worker.interrupt();
         }
         notifyApplication(reason == null ? cause : reason + ", and then " + cause);
         return true;
+    }
+
+    /** Sets the thread that a loss interrupts, or none. Returns whether a loss has interrupted an earlier one. */
+    synchronized boolean interruptOnLoss(@Nullable Thread thread) {
+        worker = thread;
+        return hasInterruptedWorker;
     }
 
     /** Marks the hold as closed. Returns false if it was already closed. */

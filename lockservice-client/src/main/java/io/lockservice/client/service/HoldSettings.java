@@ -46,7 +46,8 @@ record HoldSettings(
         ELECTION,
         /** An election that a framework runs for the application. No caller would receive its errors. */
         MANAGED_ELECTION,
-        SHARDS
+        SHARDS,
+        JOB
     }
 
     /**
@@ -67,6 +68,7 @@ record HoldSettings(
             switch (each) {
                 case Options.Shared _ -> {
                     require(!isElection, "an election has one leader, so its lock cannot be shared");
+                    require(use != Use.JOB, "one host runs a job, so its lock cannot be shared");
                     options = options.withMode(LockMode.SHARED);
                 }
                 case Options.Note note -> options = options.withNote(note.text());
@@ -90,7 +92,9 @@ record HoldSettings(
                 case Options.RetryOnError _ ->
                     require(isElection, "retryOnError is an option of elections; leave it out for a lock");
                 case Options.StopTimeout stop -> {
-                    require(isElection, "stopTimeout is an option of elections and shards; leave it out for a lock");
+                    require(
+                            isElection || use == Use.JOB,
+                            "stopTimeout is an option of elections, shards and jobs; leave it out for a lock");
                     stopMs = Checked.wait(stop.timeout()).toMillis();
                 }
                 case Options.MaxHold max ->

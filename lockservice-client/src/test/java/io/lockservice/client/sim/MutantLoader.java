@@ -13,14 +13,23 @@ import javax.tools.ToolProvider;
 /** Loads the client and its tests again, with one text in one production class replaced. */
 final class MutantLoader extends ClassLoader {
     private static final String CLIENT = "io.lockservice.client.";
+    private static final String SERVER = "io.lockservice.server.";
 
     private final Path planted;
+    private final boolean isInServer;
 
-    /** {@code type} is the path of a class below the client's package. The changed class is compiled into {@code directory}. */
+    /**
+     * {@code type} is the path of a class below the client's package, or begins with {@code server/} for a class of the server. The changed
+     * class is compiled into {@code directory}.
+     */
     MutantLoader(Path directory, String type, String from, String to) throws IOException {
         super(MutantLoader.class.getClassLoader());
         planted = directory;
-        Path original = Path.of("src/main/java/io/lockservice/client", type + ".java");
+        isInServer = type.startsWith("server/");
+        String sources = isInServer
+                ? "../lockservice-server/src/main/java/io/lockservice"
+                : "src/main/java/io/lockservice/client";
+        Path original = Path.of(sources, type + ".java");
         String source = Files.readString(original);
         assertThat(source)
                 .as("the source of a mutant, which may have to follow a change")
@@ -34,7 +43,7 @@ final class MutantLoader extends ClassLoader {
 
     @Override
     protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        if (!name.startsWith(CLIENT)) {
+        if (!name.startsWith(CLIENT) && !(isInServer && name.startsWith(SERVER))) {
             return super.loadClass(name, resolve);
         }
         synchronized (getClassLoadingLock(name)) {

@@ -20,6 +20,7 @@ enum Recipe {
     SERVICE_PERMIT,
     SERVICE_ELECTION,
     SERVICE_SHARDS,
+    SERVICE_JOB,
     SERVICE_LEADER_WATCH;
 
     Rounds rounds(World world) {
@@ -41,6 +42,7 @@ enum Recipe {
             case SERVICE_LOCK_ALL -> ServiceLockRounds::lockAll;
             case SERVICE_PERMIT -> ServiceLockRounds::permit;
             case SERVICE_ELECTION -> new ServiceElectionRounds(world);
+            case SERVICE_JOB -> new ServiceJobRounds(world);
             case SERVICE_SHARDS -> new ServiceShardRounds(world);
             case SERVICE_LEADER_WATCH -> new LeaderWatchRounds(world);
         };

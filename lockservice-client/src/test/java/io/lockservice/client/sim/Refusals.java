@@ -39,7 +39,8 @@ final class Refusals {
 
     /** Whether {@code code} says that the request itself is wrong. */
     static boolean blamesRequest(ProblemCode code) {
-        return !code.kept() && !code.isBeforeLog() && !leavesOutcomeOpen(code);
+        boolean isOutcomeOfTick = code == ProblemCode.TICK_FAILED || code == ProblemCode.TICK_SUPERSEDED;
+        return !code.kept() && !code.isBeforeLog() && !leavesOutcomeOpen(code) && !isOutcomeOfTick;
     }
 
     static boolean fits(ProblemCode code, ClientCall call, StateMachine state) {

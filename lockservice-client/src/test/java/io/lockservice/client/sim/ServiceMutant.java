@@ -176,6 +176,36 @@ enum ServiceMutant {
             Recipe.SERVICE_LOCK,
             Kind.CLOSED_SESSION,
             "a stop has failed the block"),
+    A_RUN_SUCCEEDS_WITHOUT_ITS_LOCK(
+            "service/JobRuns",
+            "return loss == null ||",
+            "return true ||",
+            Recipe.SERVICE_JOB,
+            Kind.FORCED_RELEASE,
+            "no run has finished|an unfinished run"),
+    AN_OUTAGE_SKIPS_A_TICK(
+            "internal/job/JobCall", "|| leftMs() == 0", "|| true", Recipe.SERVICE_JOB, Kind.OUTAGE, "still has time"),
+    AN_OLDER_TICK_RUNS_AGAIN(
+            "server/http/resource/job/Job",
+            "asked < tick ? Status.SUPERSEDED : Status.DUE",
+            "Status.DUE",
+            Recipe.SERVICE_JOB,
+            Kind.PAUSE,
+            "a tick runs although"),
+    A_COMPLETED_TICK_RUNS_AGAIN(
+            "server/http/resource/job/Job",
+            "completed.contains(asked)",
+            "completed.contains(asked) && asked != tick",
+            Recipe.SERVICE_JOB,
+            Kind.PAUSE,
+            "a tick runs although|two calls have completed"),
+    A_TICK_HAS_UNLIMITED_ATTEMPTS(
+            "server/http/resource/job/Job",
+            "attempts < maxAttempts",
+            "true",
+            Recipe.SERVICE_JOB,
+            Kind.PAUSE,
+            "too many runs"),
     FAILED_WORK_ABANDONS_ITS_SHARD(
             "service/HoldSettings",
             "EndsAt.NO_ERROR",

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * A command line, split where the program begins that {@code lock}, {@code elect} or {@code register} runs. Left to itself, picocli
+ * A command line, split where the program begins that {@code lock}, {@code elect}, {@code once} or {@code register} runs. Left to itself, picocli
  * would look for options among the program's words, and replace {@code @file} by the content of that file.
  *
  * @param own the arguments of {@code lockctl} itself

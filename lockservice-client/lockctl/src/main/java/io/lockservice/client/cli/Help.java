@@ -22,6 +22,7 @@ final class Help {
     /** All commands, in the order of the help. */
     static final List<Group> GROUPS = List.of(
             new Group("Locks and elections", "lock elect acquire renew release locks sessions"),
+            new Group("Scheduled jobs", "once jobs"),
             new Group("Files", "ls cat put edit rm mkdir stat watch export import history diff rollback"),
             new Group("Service discovery", "services resolve register deregister drain render"),
             new Group("Cell maintenance", "status members transfer may-stop upgrade backup bench"),

@@ -26,8 +26,10 @@ import io.lockservice.client.cli.history.HistoryCommand;
 import io.lockservice.client.cli.history.RollbackCommand;
 import io.lockservice.client.cli.lock.AcquireCommand;
 import io.lockservice.client.cli.lock.ElectCommand;
+import io.lockservice.client.cli.lock.JobsCommand;
 import io.lockservice.client.cli.lock.LockCommand;
 import io.lockservice.client.cli.lock.LocksCommand;
+import io.lockservice.client.cli.lock.OnceCommand;
 import io.lockservice.client.cli.lock.ReleaseCommand;
 import io.lockservice.client.cli.lock.RenewCommand;
 import io.lockservice.client.cli.lock.SessionsCommand;
@@ -107,6 +109,7 @@ final class Lockctl {
             "acl show",
             "acl test",
             "locks",
+            "jobs",
             "sessions",
             "services",
             "resolve",
@@ -254,6 +257,8 @@ final class Lockctl {
                         .addSubcommand(new AppRemoveCommand(shell));
             case "lock" -> new LockCommand(shell);
             case "elect" -> new ElectCommand(shell);
+            case "once" -> new OnceCommand(shell);
+            case "jobs" -> new JobsCommand(shell);
             case "locks" -> new LocksCommand(shell);
             case "sessions" -> new SessionsCommand(shell);
             case "acquire" -> new AcquireCommand(shell);

@@ -3,6 +3,7 @@ package io.lockservice.client.cli;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleNameEndingWith;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -12,6 +13,7 @@ import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
+import io.lockservice.Tick;
 import io.lockservice.client.CallRules;
 import io.lockservice.client.cli.history.Moments;
 import java.time.Instant;
@@ -34,14 +36,15 @@ class LockctlArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("io.lockservice.client.(shedlock|metrics|spring|springcloud|stork|grpc|vertx|testkit)..");
 
-    /** Commands use the session API, which shares only its exceptions with {@code LockService}. */
+    /** Commands use the session API, which shares only its exceptions and {@link Tick} with {@code LockService}. */
     @ArchTest
     static final ArchRule THE_ENTRY_POINT = noClasses()
             .that()
             .resideOutsideOfPackage("..cli.shell")
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.lockservice", "io.lockservice.spi", "..client.service")
-                    .and(not(simpleNameEndingWith("Exception"))));
+                    .and(not(simpleNameEndingWith("Exception")))
+                    .and(not(type(Tick.class))));
 
     @ArchTest
     static final ArchRule MUSTACHE = only("..cli.render..", "com.samskivert..");

@@ -1,6 +1,7 @@
 package io.lockservice.client.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import io.lockservice.LockService;
 import io.lockservice.Registration;
 import io.lockservice.Shards;
 import io.lockservice.Subscription;
+import io.lockservice.Tick;
 import io.lockservice.VersionMismatchException;
 import io.lockservice.WriteOption;
 import io.lockservice.client.testkit.LockServiceCell;
@@ -53,6 +55,16 @@ class LockServiceExampleTest {
     void close() {
         printed.close();
         cell.close();
+    }
+
+    @Test
+    void runAScheduledJob() throws InterruptedException {
+        boolean ranHere = cell.once("/ls/local/app/report", Tick.every(Duration.ofHours(1)), run -> {
+            IO.println("report for tick " + run.tick() + ", with token "
+                    + run.hold().token());
+        });
+        assertTrue(ranHere);
+        assertFalse(cell.once("/ls/local/app/report", Tick.every(Duration.ofHours(1)), _ -> {}));
     }
 
     @Test

@@ -39,6 +39,7 @@ final class Hold implements AutoCloseable {
     private final StopSignal signal;
     private final Notes notes;
     private @Nullable Grant grant;
+    private Map<String, String> moreVariables = Map.of();
     private volatile @Nullable GuardedProgram program;
 
     /** Confined to the loop. */
@@ -91,6 +92,12 @@ final class Hold implements AutoCloseable {
 
     /** Lets the next runs use {@code lock}. The processes of earlier runs must have ended. */
     void use(HeldLock lock) {
+        use(lock, Map.of());
+    }
+
+    /** Same as {@link #use(HeldLock)}, with more environment variables for those runs. */
+    void use(HeldLock lock, Map<String, String> variables) {
+        moreVariables = variables;
         CompletableFuture<String> lost = new CompletableFuture<>();
         lock.onLost(reason -> lost.complete(reason.detail()));
         grant = new Grant(lock, lost);
@@ -115,6 +122,11 @@ final class Hold implements AutoCloseable {
                     + ", so the command was stopped; its exit status is " + running.status());
         }
         return running.status();
+    }
+
+    /** Throws if this process has received a signal to stop. */
+    void checkSignal() throws InterruptedException {
+        signal.check();
     }
 
     /** Whether the command was stopped. After {@link #run} has returned, that means that the lock may be lost. */
@@ -204,6 +216,7 @@ final class Hold implements AutoCloseable {
     private Map<String, String> environment() {
         HeldLock lock = grant().lock();
         Map<String, String> variables = shell.environment(client);
+        variables.putAll(moreVariables);
         variables.put("LOCKSERVICE_LOCK", lock.name());
         variables.put("LOCKSERVICE_TOKEN", Long.toString(lock.token()));
         variables.putAll(InheritedFence.variables(shell, client, lock.sequencer()));
