@@ -90,6 +90,9 @@ public enum Feature {
     /** A registration can ask not to replace the entry of another session. */
     YIELDING_REGISTRATIONS(12),
 
+    /** Every replica derives the tags of leaders from their marks, and any writer of a service may replace such a mark. */
+    LEADER_TAGS(12),
+
     /** The tokens of a new cell can start at a number that is derived from the clock. */
     TOKENS_FROM_CLOCK(12),
 

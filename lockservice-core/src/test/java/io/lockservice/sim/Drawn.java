@@ -231,6 +231,8 @@ final class Drawn implements Observer, ChosenLog.Reader {
                 applied.reply() instanceof Reply.Failed denied
                         && denied.problem().detail().contains("lockctl acl grant"));
         use(Feature.SEMAPHORE_NAMES, refusal == ProblemCode.PERMITS_DIFFER);
+        // The server writes the leader marks, so the client's simulator and the contract tests cover them.
+        use(Feature.LEADER_TAGS, state.level().has(Feature.LEADER_TAGS));
         use(
                 Feature.YIELDING_REGISTRATIONS,
                 request instanceof Request.Register again && !again.replaces() && refusal == ProblemCode.NODE_EXISTS);

@@ -160,6 +160,10 @@ final class WithoutGrantTest {
 
     private static String answer(String method, String path, String body, String name, String[] session) {
         String[] headers = path.contains("$HANDLE") ? new String[0] : session;
+        if (path.endsWith("/1/leader")) {
+            // Not even a valid sequencer replaces the permission to write the service.
+            headers = new String[] {"Lockservice-Sequencer", sequencer};
+        }
         HttpResponse<String> response =
                 Waiting.result(calls.begin(STRANGER, method, filled(path, name), filled(body, name), headers));
         return response.statusCode() + " " + response.body();

@@ -205,6 +205,13 @@ public final class ServiceApi {
         return ApiCall.of(ApiRequest.delete(Paths.instance(service, id) + "/drain"), Undrained.class);
     }
 
+    /** Gives an instance a tag for as long as {@code sequencer} is valid. */
+    public static ApiCall<Void> advertiseLeader(String service, String id, String tag, String sequencer) {
+        return ApiCall.done(
+                        ApiRequest.put(Paths.instance(service, id) + "/leader").json(JsonObject.of("tag", tag)))
+                .fencedBy(sequencer);
+    }
+
     public static ApiCall<List<Targets>> discoverForPrometheus() {
         return new ApiCall<>(
                 ApiRequest.get("/v1/discovery/prometheus"), response -> Records.list(response.json(), Targets.class));

@@ -1,5 +1,7 @@
 package io.lockservice.cell.acl;
 
+import io.lockservice.wire.Feature;
+import io.lockservice.api.LeaderMarks;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
@@ -35,9 +37,11 @@ final class OwnershipChecks {
                 : null;
     }
 
-    /** An instance without a session belongs to its creator. */
+    /** An instance without a session belongs to its creator. A leader mark does not, because the next leader must replace it. */
     private boolean isInstanceOfOthers(Node node, ClientCall call) {
-        if (node.isPermanentInstance() || (node.owner() == null && rights.isSecret(node.name()))) {
+        if (LeaderMarks.isMark(node.name()) && state.has(Feature.LEADER_TAGS)) {
+            return false;
+        } else if (node.isPermanentInstance() || (node.owner() == null && rights.isSecret(node.name()))) {
             return !node.creator().isEmpty() && !node.creator().equals(SessionOwner.endFor(call.principal()));
         }
         return node.isInstance() && node.owner() != null && isOfOthers(node.owner(), call);

@@ -57,6 +57,7 @@ import io.lockservice.server.http.resource.node.TransactionsResource;
 import io.lockservice.server.http.resource.service.DiscoveryResource;
 import io.lockservice.server.http.resource.service.Drains;
 import io.lockservice.server.http.resource.service.InstanceWrites;
+import io.lockservice.server.http.resource.service.LeaderWrites;
 import io.lockservice.server.http.resource.service.ServiceLists;
 import io.lockservice.server.http.resource.service.ServicesResource;
 import io.lockservice.server.http.route.RouteTable;
@@ -123,6 +124,7 @@ final class Routes {
                 new Route(DELETE, "/v1/services/{service}/{instance}", instances::deregister, URGENT),
                 new Route(PUT, "/v1/services/{service}/{instance}/drain", drains::drain),
                 new Route(DELETE, "/v1/services/{service}/{instance}/drain", drains::undrain, URGENT),
+                new Route(PUT, "/v1/services/{service}/{instance}/leader", new LeaderWrites(view)::advertise),
                 new Route(GET, "/v1/services", exchange -> ServiceLists.list(exchange, view), QUERY),
                 new Route(GET, "/v1/discovery/prometheus", discovery::prometheus, QUERY),
                 new Route(GET, "/v1/discovery/traefik", discovery::traefik, QUERY),

@@ -4,6 +4,7 @@ import io.lockservice.api.Content;
 import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Stat;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -46,6 +47,12 @@ public record InstanceFiles(
         /** A registration without a known creator and without times. */
         public Registration(ServiceInstance instance, @Nullable String session, long node, long generation) {
             this(instance, session, node, generation, "", 0, 0, null);
+        }
+
+        /** Returns a copy whose instance has other tags. */
+        Registration withTags(List<String> tags) {
+            return new Registration(
+                    instance.withTags(tags), session, node, generation, creator, createdMs, sinceMs, readAcl);
         }
 
         /** The registration in a file, or null if it has no valid one. */

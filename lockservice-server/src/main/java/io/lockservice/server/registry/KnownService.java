@@ -79,8 +79,8 @@ final class KnownService {
         return restricted;
     }
 
-    /** Any caller may see other instances from {@code revision} on, so each needs the whole list. */
-    void rightsChanged(long revision) {
+    /** Any instance may look different to any caller from {@code revision} on, so each caller needs the whole list. */
+    void allChanged(long revision) {
         restricted = null;
         listed = null;
         changes.clear();
@@ -104,6 +104,12 @@ final class KnownService {
             changed.put(name, isShown(name, mayRead) ? instances.get(name) : null);
         }
         return changed;
+    }
+
+    /** Returns the instance as callers see it, or null if it is not registered. */
+    @Nullable
+    Registered instance(Name name) {
+        return instances.get(name);
     }
 
     boolean hasInstances() {
@@ -131,9 +137,12 @@ final class KnownService {
         return absent;
     }
 
-    /** Sets the files of an instance as of {@code revision}. This counts as a change even if they equal the old ones. */
-    void put(Name name, InstanceFiles now, long revision) {
-        Registered shown = now.shown(name.leaf());
+    /**
+     * Sets the files of an instance as of {@code revision}. This counts as a change even if they equal the old ones.
+     *
+     * @param shown the instance as callers see it, or null if it is not registered
+     */
+    void put(Name name, InstanceFiles now, @Nullable Registered shown, long revision) {
         files.compute(name, (_, _) -> now.equals(InstanceFiles.NONE) ? null : now);
         instances.compute(name, (_, _) -> shown);
         if (restricted != null) {

@@ -4,6 +4,7 @@ import io.lockservice.server.registry.InstanceFiles.Registration;
 import io.lockservice.server.registry.InstanceFiles.Result;
 import io.lockservice.text.HostAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -35,6 +36,11 @@ public final class Registered {
         this.check = check;
         Health own = drain == null ? registration.instance().health() : drain.health();
         this.health = own.isUp() && check != null ? check.health() : own;
+    }
+
+    /** Returns a copy with other tags. */
+    Registered withTags(List<String> tags) {
+        return new Registered(id, registration.withTags(tags), drain, check);
     }
 
     /** Unique within its service. */

@@ -2,12 +2,15 @@ package io.lockservice.server.registry;
 
 import io.lockservice.api.Name;
 import io.lockservice.cell.StateMachine;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The services that have files, by their names and by their DNS labels. Not thread-safe. */
@@ -18,6 +21,7 @@ final class Registrations {
     private final NavigableSet<Name> names = new TreeSet<>();
 
     private final Map<String, List<Registered>> labelled = new HashMap<>();
+    private final Leaders leaders = new Leaders();
     private final StateMachine state;
     private final ServiceLabels dnsLabels;
     private final ServiceLabels exactLabels;
@@ -103,7 +107,7 @@ final class Registrations {
         KnownService service = services.computeIfAbsent(name, _ -> new KnownService(forgottenRevision, isForAll));
         names.add(name);
         unchecked += (now.isUnchecked() ? 1 : 0) - (files(instance).isUnchecked() ? 1 : 0);
-        service.put(instance, now, revision);
+        service.put(instance, now, shown(instance, now), revision);
         if (service.files().isEmpty()) {
             // Only one revision is kept for all services without instances, so that old names do not fill the memory.
             services.remove(name);
@@ -113,13 +117,47 @@ final class Registrations {
         relabel(name);
     }
 
-    /** Callers may see other instances of a service from {@code revision} on. */
-    void rightsChanged(Name name, long revision) {
+    private @Nullable Registered shown(Name instance, InstanceFiles files) {
+        Registered registered = files.shown(instance.leaf());
+        return registered == null ? null : leaders.tagged(service(instance), registered);
+    }
+
+    /** The leader marks. Change them only with {@link #putLeader}. */
+    Leaders leaders() {
+        return leaders;
+    }
+
+    /**
+     * Sets the leader mark in a file as of {@code revision}, and updates the tags of the instances that this concerns. The instance of an
+     * invalid mark counts as changed too, because another replica may have shown its tag in between.
+     */
+    void putLeader(Name file, @Nullable LeaderMark mark, long revision) {
+        List<LeaderMark> marks =
+                Stream.of(leaders.valid(file), mark).filter(Objects::nonNull).toList();
+        leaders.put(file, mark, mark != null && state.isValid(mark.sequencer()));
+        Name name = LeaderMark.serviceOf(file);
+        KnownService service = services.get(name);
+        if (service == null) {
+            return;
+        }
+        List<Name> concerned = new ArrayList<>();
+        service.files().forEach((instance, files) -> {
+            InstanceFiles.Registration registration = files.registration();
+            if (registration != null
+                    && marks.stream().anyMatch(each -> each.concerns(instance.leaf(), registration.instance()))) {
+                concerned.add(instance);
+            }
+        });
+        concerned.forEach(instance -> put(instance, files(instance), revision));
+    }
+
+    /** Any instance of a service may look different to any caller from {@code revision} on. */
+    void allChanged(Name name, long revision) {
         KnownService service = services.get(name);
         if (service == null) {
             forgottenRevision = revision;
         } else {
-            service.rightsChanged(revision);
+            service.allChanged(revision);
             relabel(name);
         }
     }

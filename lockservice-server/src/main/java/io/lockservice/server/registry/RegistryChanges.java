@@ -1,5 +1,6 @@
 package io.lockservice.server.registry;
 
+import io.lockservice.api.LeaderMarks;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.cell.table.NodeObserver;
@@ -9,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /** Collects what the current step of the replica changes for the registry. Not thread-safe. */
 final class RegistryChanges implements NodeObserver {
@@ -16,9 +18,12 @@ final class RegistryChanges implements NodeObserver {
     private static final long SAME_CHANGE_MS = 1_000;
 
     private final LongSupplier cellTimeMs;
+    private final Predicate<Name> isLockOfMark;
     private Step step = new Step();
 
-    RegistryChanges(LongSupplier cellTimeMs) {
+    /** {@code isLockOfMark} tells whether a leader mark depends on the lock of a node. It must not read the state. */
+    RegistryChanges(LongSupplier cellTimeMs, Predicate<Name> isLockOfMark) {
+        this.isLockOfMark = isLockOfMark;
         this.cellTimeMs = cellTimeMs;
     }
 
@@ -38,20 +43,34 @@ final class RegistryChanges implements NodeObserver {
         /** Those of {@link #directories} that have another ACL. */
         final Set<Name> withOtherAcl = new LinkedHashSet<>();
 
+        /** The files of leader marks, each with the number of its changes. */
+        final Map<Name, Integer> leaderMarks = new LinkedHashMap<>();
+
+        /** The nodes on whose locks leader marks depend. */
+        final Set<Name> locks = new LinkedHashSet<>();
+
         /** Whether an ACL file, or the ACL of the directory of all services, has changed. */
         boolean hasSharedAcl;
 
         boolean isReplaced;
 
         boolean isEmpty() {
-            return files.isEmpty() && directories.isEmpty() && !hasSharedAcl && !isReplaced;
+            return files.isEmpty()
+                    && directories.isEmpty()
+                    && leaderMarks.isEmpty()
+                    && locks.isEmpty()
+                    && !hasSharedAcl
+                    && !isReplaced;
         }
     }
 
     @Override
     public void changed(Name name, boolean hasOtherAcl) {
+        if (isLockOfMark.test(name)) {
+            step.locks.add(name);
+        }
         int depth = name.isIn(Name.SERVICES) ? name.depth() : 0;
-        if (depth == RegistryFiles.INSTANCE_DEPTH) {
+        if (depth == RegistryFiles.INSTANCE_DEPTH && !LeaderMarks.isDirectory(name)) {
             long nowMs = cellTimeMs.getAsLong();
             Long earlierMs = step.files.remove(name);
             step.files.put(name, nowMs);
@@ -63,6 +82,8 @@ final class RegistryChanges implements NodeObserver {
             if (hasOtherAcl) {
                 step.withOtherAcl.add(name);
             }
+        } else if (depth > RegistryFiles.INSTANCE_DEPTH && LeaderMarks.isMark(name)) {
+            step.leaderMarks.merge(name, 1, Integer::sum);
         } else if (name.isIn(NamedAcls.DIRECTORY) || (depth == 1 && hasOtherAcl)) {
             step.hasSharedAcl = true;
         }

@@ -2,6 +2,7 @@ package io.lockservice.server.registry;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.InstanceMark;
+import io.lockservice.api.LeaderMarks;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
@@ -45,10 +46,12 @@ final class RegistryFiles {
         }
         for (Reply.Descendant each : page.descendants()) {
             Name name = new Name(each.stat().name());
-            if (name.depth() == INSTANCE_DEPTH) {
+            if (name.depth() == INSTANCE_DEPTH && !LeaderMarks.isDirectory(name)) {
                 read(name, into);
             } else if (name.depth() == SERVICE_DEPTH) {
                 into.relabel(name);
+            } else if (LeaderMarks.isMark(name)) {
+                into.putLeader(name, leaderMark(name), state.revision());
             }
         }
         return page.next();
@@ -70,6 +73,21 @@ final class RegistryFiles {
                 instance,
                 mark == null ? before.with(registration(file, node)) : before.with(mark, node),
                 state.revision());
+    }
+
+    /** Returns the leader mark in a file, or null if there is none. */
+    @Nullable
+    LeaderMark leaderMark(Name file) {
+        return query(new Request.GetStat(file, true)) instanceof Reply.Node node && node.content() != null
+                ? LeaderMark.of(file, node.content())
+                : null;
+    }
+
+    /** Returns the leader mark in a file if its sequencer is valid, and otherwise null. */
+    @Nullable
+    LeaderMark validLeaderMark(Name file) {
+        LeaderMark mark = leaderMark(file);
+        return mark != null && state.isValid(mark.sequencer()) ? mark : null;
     }
 
     private @Nullable Registration registration(Name file, Reply.@Nullable Node node) {

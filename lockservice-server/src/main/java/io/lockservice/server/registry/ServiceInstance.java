@@ -33,6 +33,9 @@ public record ServiceInstance(
     /** The largest port, and the largest weight. */
     public static final int MAX_UNSIGNED_SHORT = 65_535;
 
+    /** The maximum length of a tag. */
+    public static final int MAX_TAG_CHARS = 64;
+
     public ServiceInstance {
         tags = List.copyOf(tags);
         metadata = Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
@@ -41,6 +44,11 @@ public record ServiceInstance(
     /** An instance that is up and has no check. */
     public ServiceInstance(String address, int port, List<String> tags, Map<String, String> metadata, int weight) {
         this(address, port, tags, metadata, weight, Health.UP, null);
+    }
+
+    /** Returns a copy with other tags. */
+    ServiceInstance withTags(List<String> others) {
+        return new ServiceInstance(address, port, others, metadata, weight, health, check);
     }
 
     /**

@@ -3,10 +3,12 @@ package io.lockservice.server.registry;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
+import io.lockservice.api.Stat;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.request.Right;
 import io.lockservice.server.driver.RevisionWaits;
 import io.lockservice.settings.MemoryBudget;
+import io.lockservice.wire.Feature;
 import io.vertx.core.Context;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
@@ -72,7 +75,7 @@ public final class ServiceView {
         this.dnsPrincipal = admitsAnonymous ? ClientCall.ANONYMOUS : ClientCall.DNS;
         this.state = state;
         this.context = context;
-        this.changes = new RegistryChanges(state::timeMs);
+        this.changes = new RegistryChanges(state::timeMs, this::isLockOfMark);
         this.files = new RegistryFiles(state);
         this.root = files.root();
     }
@@ -198,6 +201,32 @@ public final class ServiceView {
     /** The files about an instance, regardless of who may read them. */
     public InstanceFiles files(Name instance) {
         return known().files(instance);
+    }
+
+    /** An instance as callers see it, regardless of who may read it. Null if it is not registered. */
+    public @Nullable Registered instance(Name instance) {
+        KnownService found = known().services().get(Registrations.service(instance));
+        return found == null ? null : found.instance(instance);
+    }
+
+    /** Whether every replica derives tags from leader marks. Until then, the replicas of a cell would disagree about the leader. */
+    public boolean hasLeaderTags() {
+        return state.level().has(Feature.LEADER_TAGS);
+    }
+
+    /** The leader mark in a file if its sequencer is valid, and otherwise null. This reads the state, even while the view loads. */
+    public @Nullable LeaderMark validLeaderMark(Name file) {
+        return files.validLeaderMark(file);
+    }
+
+    /** The metadata of a node in this replica's state, or null if there is no such node. */
+    public @Nullable Stat stat(Name node) {
+        return state.stat(node);
+    }
+
+    /** Whether a leader of the service has, or once had, this tag. */
+    public boolean isLeaderTag(Name service, String tag) {
+        return known().leaders().hasMark(service, tag);
     }
 
     private @Nullable KnownService readable(Name service, String principal) {
@@ -366,7 +395,7 @@ public final class ServiceView {
             services.addAll(watchers.keySet());
             into.rulesChanged();
         }
-        services.forEach(each -> into.rightsChanged(each, state.revision()));
+        services.forEach(each -> into.allChanged(each, state.revision()));
         step.files.keySet().forEach(file -> services.add(Registrations.service(file)));
         step.directories.forEach(into::relabel);
         Map<Name, InstanceFiles> before = new LinkedHashMap<>();
@@ -374,6 +403,7 @@ public final class ServiceView {
             before.computeIfAbsent(RegistryFiles.instanceOf(file), into::files);
             files.read(file, into);
         }
+        followLeaders(step, into, services);
         if (loading != null) {
             return;
         }
@@ -389,6 +419,32 @@ public final class ServiceView {
             follower.changed(changed, false);
         }
         tell(services);
+    }
+
+    private boolean isLockOfMark(Name node) {
+        Registrations into = loading == null ? registrations : loading;
+        return into != null && into.leaders().dependsOn(node);
+    }
+
+    /** Updates the tags of leaders, and adds the services that this changes to {@code services}. */
+    private void followLeaders(RegistryChanges.Step step, Registrations into, Set<Name> services) {
+        Set<Name> changed = new LinkedHashSet<>(step.leaderMarks.keySet());
+        for (Name lock : step.locks) {
+            // Most changes of a lock, such as a new candidate in its queue, leave its holder as it is.
+            into.leaders().filesOf(lock).stream()
+                    .filter(file -> !Objects.equals(into.leaders().valid(file), files.validLeaderMark(file)))
+                    .forEach(changed::add);
+        }
+        for (Name file : changed) {
+            Name service = LeaderMark.serviceOf(file);
+            into.putLeader(file, files.leaderMark(file), state.revision());
+            if (step.leaderMarks.getOrDefault(file, 0) > 1) {
+                // Another replica may have shown a leader that this one has skipped, and a diff would not remove its
+                // tag.
+                into.allChanged(service, state.revision());
+            }
+            services.add(service);
+        }
     }
 
     private void noteChanges(Name instance, InstanceFiles before, InstanceFiles now, RegistryChanges.Step step) {

@@ -127,6 +127,25 @@ class RestrictedServicesContractTest extends ContractTest {
         assertEquals(List.of(), found(web));
     }
 
+    @Test
+    void candidatesWithDifferentPrincipalsSucceedEachOtherAsTheLeader() {
+        String web = service("alice");
+        register(web, session());
+        for (String candidate : List.of(ALICE, BOB)) {
+            String sequencer = send("PUT", lock(web), "{\"leaseMs\":600000}", candidate)
+                    .json()
+                    .getString("sequencer");
+            String fence = "Lockservice-Sequencer: " + sequencer;
+            assertEquals(
+                    "200",
+                    send("PUT", "/v1/services/" + web + "/1/leader", "", candidate, fence)
+                            .outcome());
+            assertEquals(List.of("1"), found(web + "?tag=leader"));
+            send("DELETE", lock(web) + "?force=true", "", OPERATOR);
+            assertEquals(List.of(), found(web + "?tag=leader"));
+        }
+    }
+
     private static String service(String readers) {
         String name = unique("web");
         directory("services/" + name, readers);

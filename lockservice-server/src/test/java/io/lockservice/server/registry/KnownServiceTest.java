@@ -25,7 +25,9 @@ final class KnownServiceTest {
             ServiceInstance instance = new ServiceInstance("127.0.0.1", revision, List.of(), Map.of(), 1);
             InstanceFiles.Registration now =
                     random.nextInt(3) == 0 ? null : new InstanceFiles.Registration(instance, "s", 1, revision);
-            service.put(WEB.child("i" + random.nextInt(20)), InstanceFiles.NONE.with(now), revision);
+            Name written = WEB.child("i" + random.nextInt(20));
+            InstanceFiles files = InstanceFiles.NONE.with(now);
+            service.put(written, files, files.shown(written.leaf()), revision);
             history.add(service.listing().all());
             for (int since = 0; since <= revision; since++) {
                 Map<Name, @Nullable Registered> changes = service.changedAfter(since, restricted -> false);

@@ -33,13 +33,13 @@ final class Caller implements AutoCloseable {
     private @Nullable CompletableFuture<WebSocket> channel;
     private int lastId;
 
-    /** @param session the value of the header {@code Lockservice-Session}; empty for none */
+    /** @param session the value of the header {@code Lockservice-Session}, or a sequencer; empty for none */
     record Request(String method, String target, String session, String body) {
         Map<String, String> headers() {
             // A busy machine may elect another leader meanwhile.
             Map<String, String> headers = new HashMap<>(Map.of("Lockservice-Timeout-Ms", "60000"));
             if (!session.isEmpty()) {
-                headers.put("Lockservice-Session", session);
+                headers.put(session.contains(":/ls/") ? "Lockservice-Sequencer" : "Lockservice-Session", session);
             }
             return headers;
         }

@@ -1602,6 +1602,49 @@ paths:
         '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`: the upgrade is not finished'}
         default: {$ref: '#/components/responses/Problem'}
 
+  /v1/services/{service}/{instance}/leader:
+    parameters:
+      - $ref: '#/components/parameters/Service'
+      - $ref: '#/components/parameters/Instance'
+      - $ref: '#/components/parameters/Timeout'
+    put:
+      operationId: advertiseLeader
+      tags: [services]
+      summary: Give an instance a tag for as long as you hold a lock
+      description: >-
+        While the sequencer is valid, lookups show the tag on this instance and on no other instance of the service. The tag disappears
+        in the revision in which the hold ends. The instance does not have to be registered yet. The request needs the permission to write
+        the service, and no session. It can be repeated safely, and ignores an `Idempotency-Key`.
+      parameters:
+        - name: Lockservice-Sequencer
+          in: header
+          required: true
+          description: the sequencer of an exclusive lock that you hold
+          schema: {type: string}
+          example: 'x-4-1-1:/ls/local/app/leader'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/AdvertiseRequest'}
+            example: {tag: primary}
+      responses:
+        '200':
+          description: The instance has the tag whenever it is registered during this hold.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+            Lockservice-Cell-Id: {$ref: '#/components/headers/CellId'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Advertised'}
+              example: {service: web, id: a, tag: primary}
+        '409':
+          $ref: '#/components/responses/Problem'
+          description: '`node-exists`: the holder of another lock has the tag. `replica-too-old`: the upgrade is not finished'
+        '412': {$ref: '#/components/responses/Problem', description: '`sequencer-invalid`: the lock is no longer held'}
+        default: {$ref: '#/components/responses/Problem'}
+
   /v1/discovery/prometheus:
     parameters:
       - $ref: '#/components/parameters/Timeout'
@@ -2830,6 +2873,11 @@ components:
           description: >-
             the cell removes an instance without a session after it has been down for this long. A drain stops this timer. The timer
             continues after a restart of the cell, but can expire late
+    AdvertiseRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        tag: {type: string, minLength: 1, maxLength: 64, default: leader}
     DrainRequest:
       type: object
       additionalProperties: false
@@ -3537,6 +3585,13 @@ components:
             by: {type: [string, 'null'], description: the principal that last wrote the drain}
             operator: {type: boolean, description: whether only operators may undo it}
             address: {type: [string, 'null'], description: where the instance was when it was drained}
+    Advertised:
+      type: object
+      required: [service, id, tag]
+      properties:
+        service: {type: string}
+        id: {type: string}
+        tag: {type: string}
     StillDrained:
       type: object
       required: [drained, reason]

@@ -56,8 +56,10 @@ public final class DiscoveryResource {
         });
     }
 
-    /** A service that is out keeps its router, so that Traefik answers 503 and not 404. */
-    private boolean isPublished(Name service, Listing listing, List<String> tags, ServiceNames names) {
+    /** A service that is out, or between two leaders, keeps its router, so that Traefik answers 503 and not 404. */
+    private boolean isPublished(Name service, Listing listing, List<String> wanted, ServiceNames names) {
+        List<String> tags =
+                wanted.stream().filter(tag -> !view.isLeaderTag(service, tag)).toList();
         return tags.isEmpty()
                 || !new ServiceFilter(tags, null).of(listing).isEmpty()
                 || view.hasLost(service, tags)

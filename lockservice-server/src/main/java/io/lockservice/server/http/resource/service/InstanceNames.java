@@ -1,6 +1,7 @@
 package io.lockservice.server.http.resource.service;
 
 import io.lockservice.api.InstanceMark;
+import io.lockservice.api.LeaderMarks;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
@@ -15,6 +16,8 @@ final class InstanceNames {
             throw new ProblemException(
                     ProblemCode.BAD_NAME,
                     "ids that begin with .drain:, .check: or .headers: are the cell's own; choose another");
+        } else if (LeaderMarks.isDirectory(instance)) {
+            throw new ProblemException(ProblemCode.BAD_NAME, "the id .leaders is the cell's own; choose another");
         }
         return instance;
     }

@@ -28,7 +28,6 @@ import tools.jackson.core.JsonGenerator;
 final class ServiceJson {
     private static final int MAX_ADDRESS_CHARS = 254;
     private static final int MAX_TAGS = 32;
-    private static final int MAX_TAG_CHARS = 64;
     private static final int MAX_METADATA = 32;
     private static final int MAX_METADATA_KEY_CHARS = 64;
     private static final int MAX_METADATA_VALUE_CHARS = 256;
@@ -58,7 +57,7 @@ final class ServiceJson {
         ServiceInstance instance = new ServiceInstance(
                 address,
                 port,
-                fields.textList("tags", MAX_TAGS, MAX_TAG_CHARS),
+                fields.textList("tags", MAX_TAGS, ServiceInstance.MAX_TAG_CHARS),
                 fields.texts("metadata", MAX_METADATA, MAX_METADATA_KEY_CHARS, MAX_METADATA_VALUE_CHARS),
                 (int) fields.number("weight", 1, 1, ServiceInstance.MAX_UNSIGNED_SHORT),
                 new Health(fields.choice("status", Status::label, Status.values()), reason(fields)),

@@ -104,7 +104,7 @@ public final class ServicesResource {
                             exchange.sendJson(200, answer, json -> {
                                 json.writeStringProperty("service", service.leaf());
                                 json.writeStringProperty("id", name.leaf());
-                                VerdictJson.optional(json, "instance", files.shown(name.leaf()), VerdictJson::instance);
+                                VerdictJson.optional(json, "instance", view.instance(name), VerdictJson::instance);
                                 VerdictJson.optional(json, "drain", files.drain(), VerdictJson::drain);
                                 if (headers == null || headers.isEmpty()) {
                                     json.writeNullProperty("headers");
