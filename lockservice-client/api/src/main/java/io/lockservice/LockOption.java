@@ -39,6 +39,34 @@ public interface LockOption {
     }
 
     /**
+     * Gives a registered instance the tag {@code leader} for exactly as long as this candidate holds the election's lock, so that callers
+     * can find the leader with DNS or {@link LockService#follow}. This option is valid only for elections.
+     *
+     * @see #advertise(String, String, String)
+     */
+    static LockOption advertise(Registration instance) {
+        return advertise(instance.service(), instance.id());
+    }
+
+    /** Same as {@link #advertise(Registration)}, for an instance that is registered elsewhere or later. */
+    static LockOption advertise(String service, String instanceId) {
+        return advertise(service, instanceId, Options.Advertise.DEFAULT_TAG);
+    }
+
+    /**
+     * Gives an instance a tag of 1 to 64 characters for exactly as long as this candidate holds the election's lock. During that time,
+     * no other instance of the service has the tag. A caller can still act on an outdated lookup, so the leader must check its hold and
+     * fence its writes.
+     *
+     * <p>The client sets the tag after each grant, before the callback runs. After a temporary error, the candidate hands over leadership
+     * and rejoins the queue. If the cell rejects the request, the candidacy ends with that error: for example, {@code permission-denied}
+     * if the client may not write the service, or {@code node-exists} if the leader of another election has the tag.
+     */
+    static LockOption advertise(String service, String instanceId, String tag) {
+        return new Options.Advertise(service, instanceId, tag);
+    }
+
+    /**
      * Treats the name as a semaphore with {@code count} permits, from 1 to 1,000, and acquires one permit. While the semaphore is in use, a
      * call that specifies a different count fails with {@code permits-differ}. So does an ordinary lock with the same name.
      */

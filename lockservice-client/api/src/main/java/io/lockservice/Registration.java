@@ -4,6 +4,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** A service instance that the client keeps registered. A registration is thread-safe. */
 public interface Registration extends AutoCloseable {
+    /** Returns the name of the service. */
+    String service();
+
+    /** Returns the id of the instance. */
+    String id();
+
     /** Returns a future that completes when the cell has registered the instance for the first time. See {@link Subscription#started}. */
     CompletableFuture<Void> started();
 

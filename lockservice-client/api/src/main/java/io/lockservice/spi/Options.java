@@ -35,6 +35,12 @@ public final class Options {
 
     public record Reentrant() implements LockOption {}
 
+    /** Gives an instance of a service a tag while the candidate is the leader. */
+    public record Advertise(String service, String instanceId, String tag) implements LockOption {
+        /** The tag of a leader unless the application chooses another. */
+        public static final String DEFAULT_TAG = "leader";
+    }
+
     public record Down(String reason) implements InstanceOption {}
 
     public record Check(Map<String, Object> fields) implements InstanceOption {}

@@ -122,6 +122,9 @@ public final class Registration {
     private int consecutiveFailures;
     private long changeCount;
 
+    /** The tags that the entry had in the cell at the last comparison, or null before the first one. */
+    private @Nullable List<String> tagsLastFound;
+
     /**
      * Whether the entry has ever been stored. Only the first registration may replace the entry of another session,
      * because a later one would take the entry back from a successor.
@@ -358,7 +361,14 @@ public final class Registration {
      * application has reported. A check can change it too.
      */
     private boolean differsFromStored(ServiceInstance entryInCell, EntryContent stored) {
-        return !entryInCell.instance().equals(stored.instance())
+        Instance found = entryInCell.instance();
+        Instance own = stored.instance();
+        // The cell adds and hides the tags of leaders. Tags that still differ after one more write are therefore left
+        // as they are.
+        boolean hasOtherTags = !found.tags().equals(own.tags()) && !found.tags().equals(tagsLastFound);
+        tagsLastFound = found.tags();
+        return hasOtherTags
+                || !found.withTags().equals(own.withTags())
                 || (check == null
                         && entryInCell.health().status() != Health.Status.DRAINING
                         && !entryInCell.health().equals(stored.health()));

@@ -42,6 +42,7 @@ final class Candidacy implements Resource, Campaign.Work {
         this.campaign = new Campaign(
                 locks.sessions(),
                 settings.target(Checked.nodeName("an election", calls.fullName(name))),
+                settings.advertisement(),
                 settings.endsAt(),
                 this,
                 LOG);

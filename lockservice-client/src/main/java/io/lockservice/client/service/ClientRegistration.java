@@ -55,6 +55,16 @@ final class ClientRegistration implements io.lockservice.Registration, Resource 
     }
 
     @Override
+    public String service() {
+        return registration.service();
+    }
+
+    @Override
+    public String id() {
+        return registration.id();
+    }
+
+    @Override
     public CompletableFuture<Void> started() {
         return startup.started();
     }

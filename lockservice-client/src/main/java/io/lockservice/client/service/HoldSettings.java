@@ -3,6 +3,7 @@ package io.lockservice.client.service;
 import io.lockservice.LockOption;
 import io.lockservice.api.LockMode;
 import io.lockservice.client.coordination.DistributedSemaphore;
+import io.lockservice.client.internal.election.Advertisement;
 import io.lockservice.client.internal.election.Campaign;
 import io.lockservice.client.internal.lock.LockTarget;
 import io.lockservice.client.lock.LockOptions;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxHoldMs the option {@link LockOption#maxHold}, or 0 if it is not set
  * @param marginMs the option {@link LockOption#stopMargin}, or 0 if it is not set
  * @param weight the weight with which a member joins a shard group
+ * @param advertisement the option {@link LockOption#advertise}, or null if it is not set
  * @param bean null unless the candidate is a Spring bean
  */
 record HoldSettings(
@@ -34,6 +36,7 @@ record HoldSettings(
         long maxHoldMs,
         long marginMs,
         int weight,
+        @Nullable Advertisement advertisement,
         ServiceParts.@Nullable BeanOption bean) {
     private static final long SHARD_STOP_MS = 30_000;
     private static final String TRANSACTION = "transaction-";
@@ -62,6 +65,7 @@ record HoldSettings(
         long maxHoldMs = 0;
         long marginMs = 0;
         int weight = 1;
+        Advertisement advertisement = null;
         ServiceParts.BeanOption bean = null;
         boolean isElection = use == Use.ELECTION || use == Use.MANAGED_ELECTION || use == Use.SHARDS;
         for (LockOption each : requested) {
@@ -105,6 +109,11 @@ record HoldSettings(
                     require(use == Use.SHARDS, "weight is an option of ownShards");
                     weight = share.weight();
                 }
+                case Options.Advertise(String service, String id, String tag) -> {
+                    require(isElection && use != Use.SHARDS, "advertise is an option of elect and startCandidacy");
+                    require(advertisement == null, "a candidate advertises one instance; pass advertise only once");
+                    advertisement = new Advertisement(service, id, tag);
+                }
                 default -> throw new IllegalArgumentException("this client does not know the option " + each);
             }
         }
@@ -121,6 +130,7 @@ record HoldSettings(
                 maxHoldMs,
                 marginMs,
                 weight,
+                advertisement,
                 bean);
     }
 
@@ -130,7 +140,17 @@ record HoldSettings(
     HoldSettings inTransactionOf(Thread thread) {
         LockOptions named = permits == 0 ? options.withActor(TRANSACTION + thread.threadId()) : options;
         return new HoldSettings(
-                named, permits, isReentrant, endsAt, stopTimeoutMs, defaultStopMs, maxHoldMs, marginMs, weight, bean);
+                named,
+                permits,
+                isReentrant,
+                endsAt,
+                stopTimeoutMs,
+                defaultStopMs,
+                maxHoldMs,
+                marginMs,
+                weight,
+                advertisement,
+                bean);
     }
 
     boolean isInTransaction() {

@@ -17,6 +17,9 @@ import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.lockservice.Hold;
+import io.lockservice.LockOption;
+import io.lockservice.LockService;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.calls.ApiRequest;
 import io.lockservice.client.cell.CellTest;
@@ -184,6 +187,23 @@ final class GrpcCellTest extends CellTest {
                 open("lockservice:///web?tag=r%26d&tag=red"),
                 "UNAVAILABLE: no instance of web with the tag r&d and red is up");
         awaitAnswers(open("lockservice:///web?tag=red"), "UNAVAILABLE: no instance of web with the tag red is up");
+    }
+
+    @Test
+    void aChannelWithTheTagOfTheLeaderFollowsAHandOver() throws Exception {
+        add("a");
+        add("b");
+        ManagedChannel leader = open("lockservice:///web?tag=leader");
+        try (LockService candidates = LockService.connect(cell.urls())) {
+            for (String id : List.of("a", "b")) {
+                Future<Void> candidacy = candidates
+                        .async()
+                        .startCandidacy("/ls/local/election", Hold::waitLost, LockOption.advertise("web", id));
+                awaitAnswers(leader, id);
+                candidacy.cancel(true);
+            }
+            awaitAnswers(leader, "UNAVAILABLE: no instance of web with the tag leader is up");
+        }
     }
 
     @Test

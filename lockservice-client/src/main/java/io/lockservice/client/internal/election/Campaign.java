@@ -1,5 +1,6 @@
 package io.lockservice.client.internal.election;
 
+import io.lockservice.client.Pending;
 import io.lockservice.client.internal.Backoff;
 import io.lockservice.client.internal.Retries;
 import io.lockservice.client.internal.lock.LockTarget;
@@ -35,9 +36,9 @@ public final class Campaign {
      * The errors that end a candidacy. A {@linkplain Retries#isTemporary temporary} one never does.
      */
     public enum EndsAt {
-        /** The leader's work fails, or the cell rejects the lock request. */
+        /** The leader's work fails, or the cell rejects the lock request or the advertisement. */
         ANY_ERROR,
-        /** The cell rejects the lock request, for example because a permission is missing. */
+        /** The cell rejects the lock request or the advertisement, for example because a permission is missing. */
         REJECTION,
         /** No error ends the candidacy, because no caller would receive the error. */
         NO_ERROR
@@ -65,6 +66,7 @@ public final class Campaign {
     private final Loop loop;
     private final Retries retries;
     private final LockTarget target;
+    private final @Nullable Advertisement advertisement;
     private final EndsAt endsAt;
     private final Work work;
     private final System.Logger log;
@@ -72,14 +74,22 @@ public final class Campaign {
     private final CandidateCounts counts;
     private final Promise<Void> done = Promise.promise();
     private @Nullable LockWait waiting;
+    private @Nullable Pending<Void> advertising;
     private boolean isCounted;
     private boolean isLeading;
     private boolean isEnding;
     private int failedWaits;
     private int failedTerms;
 
-    /** The campaign never closes {@code sessions}. */
-    public Campaign(SessionKeeper sessions, LockTarget target, EndsAt endsAt, Work work, System.Logger log) {
+    /** The campaign never closes {@code sessions}. {@code advertisement} is null unless the leader has a tag. */
+    public Campaign(
+            SessionKeeper sessions,
+            LockTarget target,
+            @Nullable Advertisement advertisement,
+            EndsAt endsAt,
+            Work work,
+            System.Logger log) {
+        this.advertisement = advertisement;
         this.sessions = sessions;
         this.loop = sessions.client().loop();
         this.retries = sessions.client().retries();
@@ -105,6 +115,9 @@ public final class Campaign {
         isEnding = true;
         stopCounting();
         Future<Void> left = waiting == null ? Future.succeededFuture() : waiting.cancel(new CancellationException());
+        if (advertising != null) {
+            advertising.cancel();
+        }
         if (!isLeading) {
             done.tryComplete();
         }
@@ -121,8 +134,26 @@ public final class Campaign {
     private void queue() {
         if (!isEnding) {
             waiting = new LockWait(sessions, target, null, log);
-            waiting.begin().compose(WaitResult::toLock).onComplete(this::lead, this::waitFailed);
+            waiting.begin()
+                    .compose(WaitResult::toLock)
+                    .compose(this::advertise)
+                    .onComplete(this::lead, this::waitFailed);
         }
+    }
+
+    /** A term begins only when the leader has its tag. Otherwise the candidate releases the lock, and its wait counts as failed. */
+    private Future<HeldLock> advertise(HeldLock lock) {
+        if (advertisement == null) {
+            return Future.succeededFuture(lock);
+        }
+        advertising = advertisement.send(lock);
+        return advertising.future().transform(result -> {
+            if (result.succeeded() && !isEnding) {
+                return Future.succeededFuture(lock);
+            }
+            Throwable failure = result.failed() ? result.cause() : new CancellationException();
+            return lock.session().withinLease(lock.discard()).transform(_ -> Future.failedFuture(failure));
+        });
     }
 
     private void waitFailed(Throwable failure) {

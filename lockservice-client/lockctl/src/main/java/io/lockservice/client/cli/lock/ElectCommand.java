@@ -5,6 +5,7 @@ import io.lockservice.client.cli.program.Subreaper;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.internal.election.Advertisement;
 import io.lockservice.client.internal.lock.LockTarget;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,11 +25,15 @@ import picocli.CommandLine.Option;
                     + " restart and before rejoining grow to"
                     + " half a minute if COMMAND keeps exiting within 10 s. Whenever the leadership ends, lockctl first"
                     + " stops the background processes that COMMAND has left.",
+            "With --advertise, DNS and lookups find the leader by its tag. See docs/using/discovery.md.",
             "For signals, see docs/reference/lockctl.md."
         })
 public final class ElectCommand extends CellCommand {
     @Mixin
     private final HoldOptions options = new HoldOptions();
+
+    @Mixin
+    private final AdvertiseOptions advertise = new AdvertiseOptions();
 
     @Option(
             names = "--restart-in-place",
@@ -50,9 +55,10 @@ public final class ElectCommand extends CellCommand {
     protected int run(LockServiceClient client) throws InterruptedException {
         named(options.name());
         LockTarget lock = LockTarget.lock(options.name(), options.lock(), options.stopMarginMs());
+        Advertisement advertisement = advertise.advertisement(console());
         Subreaper.prepare();
         try (Hold hold = new Hold(shell(), client, options, 0)) {
-            new Leader(shell(), client.loop(), hold, restartsInPlace).serve(lock);
+            new Leader(shell(), client.loop(), hold, restartsInPlace).serve(lock, advertisement);
         }
         return ExitStatus.DONE;
     }

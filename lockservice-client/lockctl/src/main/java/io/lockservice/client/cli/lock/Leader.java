@@ -5,6 +5,7 @@ import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.engine.Await;
 import io.lockservice.client.internal.Backoff;
+import io.lockservice.client.internal.election.Advertisement;
 import io.lockservice.client.internal.election.Campaign;
 import io.lockservice.client.internal.lock.LockTarget;
 import io.lockservice.client.lock.HeldLock;
@@ -40,8 +41,8 @@ final class Leader implements Campaign.Work {
     }
 
     /** Takes part in the election. Ends only with an exception. */
-    void serve(LockTarget lock) throws InterruptedException {
-        loop.execute(() -> begin(lock));
+    void serve(LockTarget lock, @Nullable Advertisement advertisement) throws InterruptedException {
+        loop.execute(() -> begin(lock, advertisement));
         while (true) {
             Turn turn = shell.await(won.future());
             CommandFailure failure = runTerm(turn.term());
@@ -60,10 +61,11 @@ final class Leader implements Campaign.Work {
         return end.future();
     }
 
-    private void begin(LockTarget lock) {
+    private void begin(LockTarget lock, @Nullable Advertisement advertisement) {
         LockTarget noted =
                 NotedRequests.of(lock, hold.notes(), "a candidate", "; a candidate waits until it is stopped");
-        Campaign campaign = new Campaign(hold.sessions(), noted, Campaign.EndsAt.REJECTION, this, hold.notes());
+        Campaign campaign =
+                new Campaign(hold.sessions(), noted, advertisement, Campaign.EndsAt.REJECTION, this, hold.notes());
         hold.beforeRelease(() -> {
             won.future().onSuccess(turn -> turn.term().ends("lockctl stops"));
             campaign.end();

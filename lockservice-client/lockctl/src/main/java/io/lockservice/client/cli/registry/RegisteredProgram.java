@@ -13,6 +13,7 @@ import io.lockservice.client.registry.Health;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.RegistrationListener;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -60,12 +61,14 @@ final class RegisteredProgram implements AutoCloseable {
 
     /** Runs the program until it ends, and returns its exit status. */
     int run() throws InterruptedException {
+        Map<String, String> variables = shell.environment(client);
+        variables.put(Shell.INSTANCE_VARIABLE, options.service() + "/" + options.id());
         GuardedProgram running;
         synchronized (this) {
             signal.check();
             running = GuardedProgram.start(
                     options.command(),
-                    shell.environment(client),
+                    variables,
                     new Free(),
                     client.loop(),
                     options.margins(),

@@ -36,6 +36,9 @@ import java.util.function.Supplier;
 public record Shell(Console console, CellOptions options, CompletableFuture<Void> broken) {
     private static final long ATTEMPT_MS = 3_000;
 
+    /** The variable in which {@code lockctl register} passes {@code SERVICE/INSTANCE} to its command. */
+    public static final String INSTANCE_VARIABLE = "LOCKSERVICE_INSTANCE";
+
     /** The least of {@link #goodbyeMs}. */
     public static final long GOODBYE_MS = 5_000;
 

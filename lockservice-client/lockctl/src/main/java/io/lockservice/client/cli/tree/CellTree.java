@@ -1,6 +1,8 @@
 package io.lockservice.client.cli.tree;
 
 import io.lockservice.api.Content;
+import io.lockservice.api.LeaderMarks;
+import io.lockservice.api.Name;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Stat;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** What an export or import has read of a tree in the cell. Of a content, only a digest stays in memory. */
 final class CellTree {
     private static final String EPHEMERAL = "is ephemeral";
+
+    /** A leader mark lasts no longer than a hold, and importing an old one would take the tag from the current leader. */
+    private static final String OF_LEADERS = "names the current leaders of its service";
 
     /**
      * A node as it was read.
@@ -146,7 +151,8 @@ final class CellTree {
     Tree asTarget() {
         Tree tree = new Tree(top);
         nodes.forEach((path, node) -> {
-            if (!exclusions.covers(Tree.parent(path))) {
+            if (!exclusions.covers(Tree.parent(path))
+                    && !LeaderMarks.isMark(new Name(node.stat().name()))) {
                 add(path, node, tree);
             }
         });
@@ -158,6 +164,8 @@ final class CellTree {
         String excluded = exclusions.why(path);
         if (excluded != null) {
             tree.leaveOut(path, excluded);
+        } else if (!path.isEmpty() && LeaderMarks.isDirectory(new Name(stat.name()))) {
+            tree.leaveOut(path, OF_LEADERS);
         } else if (stat.ephemeral()
                 && (stat.kind() == NodeKind.FILE || !node.isReadable() || !isInDirectory(path, tree))) {
             tree.leaveOut(path, EPHEMERAL);
