@@ -77,7 +77,8 @@ public interface LockOption {
     /**
      * Allows a thread to acquire a lock that it already holds. The inner hold is a view of the outer hold, and only closing the outer hold
      * releases the lock. Pass this option to both calls, so that the inner call throws {@link LockLostException} if the lock has been lost.
-     * A shared lock cannot be upgraded to an exclusive lock.
+     * A shared lock cannot be upgraded to an exclusive lock. With {@link LockService#lockAll}, the call acquires only the locks that the
+     * thread does not hold yet.
      */
     static LockOption reentrant() {
         return new Options.Reentrant();

@@ -79,6 +79,16 @@ public interface LockService extends AutoCloseable {
      * the client knows that one of the locks has been lost or released, the cell rejects every new write that is fenced by this hold. The
      * cell itself checks only the last lock. If an operator releases one of the other locks, a write that was sent before the client
      * learned of the release can still succeed, and a sequencer that was obtained before then remains valid for a while.
+     *
+     * <p>With {@link LockOption#reentrant}, the call reuses the locks that this thread already holds, and acquires only the others.
+     * Closing the returned hold releases only those others. The hold is also lost if a reused lock is lost. Two limitations apply:
+     *
+     * <ul>
+     *   <li>The reused locks were acquired first, whatever their names, so two such calls can deadlock. Use {@link #tryLockAll} unless
+     *       the names of the reused locks sort before the other names.
+     *   <li>The hold has the token of its newest lock. A resource that has seen this token rejects the smaller token of the outer hold,
+     *       so fence the resource of a reused lock with the outer token if the outer block writes to it later.
+     * </ul>
      */
     Hold lockAll(Collection<String> names, LockOption... options) throws InterruptedException;
 

@@ -66,7 +66,7 @@ record AsyncService(Calls calls, Locks locks, Files files, Services services) im
         return calls.futureResource(
                 wait == null ? "lockAll" : "tryLockAll",
                 String.join(", ", names),
-                () -> locks.lockAll(null, names, wait, HoldSettings.of(options, HoldSettings.Use.SEVERAL)));
+                () -> locks.lockAll(null, names, wait, HoldSettings.of(options, HoldSettings.Use.FUTURE_OF_SEVERAL)));
     }
 
     @Override

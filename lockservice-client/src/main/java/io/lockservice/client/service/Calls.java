@@ -169,7 +169,8 @@ final class Calls {
 
     /** Ends a resource that the application will never receive, because it has cancelled the call. */
     private void discard(@Nullable Object result) {
-        if (result instanceof Resource resource) {
+        Object owned = result instanceof NestedHold ? NestedHold.acquiredFor(result) : result;
+        if (owned instanceof Resource resource) {
             loop.execute(resource::end);
         }
     }
@@ -227,7 +228,7 @@ final class Calls {
             hasResult = true;
             pending = null;
             lifecycle.forget(this);
-            if (value instanceof ClientHold hold && isClosing()) {
+            if (NestedHold.acquiredFor(value) instanceof ClientHold hold && isClosing()) {
                 hold.stop(null);
             }
             boolean isEndedByClose = !lifecycle.phase().allows(use) && failure instanceof CancellationException;

@@ -16,6 +16,7 @@ import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -149,7 +150,8 @@ final class ClientHold implements Hold, Resource {
         }
     }
 
-    private boolean hasEndedLock() {
+    /** Returns whether one of the locks was released or lost. */
+    boolean hasEndedLock() {
         return locks.size() == 1 ? newestLock.isOver() : locks.stream().anyMatch(HeldLock::isOver);
     }
 
@@ -199,6 +201,11 @@ final class ClientHold implements Hold, Resource {
         // One of the hold's locks was released or lost, so the cell must reject writes that use the hold's sequencer.
         // The newest lock may still be held, and even the sequencer of a released lock stays valid until the cell
         // processes the release. Return a sequencer with the token 0 instead, which is never valid.
+        return invalidSequencer();
+    }
+
+    /** Returns a sequencer that the cell always rejects. */
+    String invalidSequencer() {
         Sequencer last = Sequencer.parse(grantedSequencer()).orElseThrow();
         return new Sequencer(last.name(), last.mode(), last.instance(), last.lockGeneration(), 0).toString();
     }
@@ -309,6 +316,16 @@ final class ClientHold implements Hold, Resource {
     /** Same as {@link #isHeld}, but does not record that the application has checked its hold. */
     boolean isActive() {
         return phase().state == HoldState.HELD;
+    }
+
+    /** Returns whether the lock with this absolute name is one of the locks of this hold. */
+    boolean hasLock(String fullName) {
+        return locks.stream().anyMatch(each -> Calls.withoutCell(each.name()).equals(Calls.withoutCell(fullName)));
+    }
+
+    /** See {@link HoldMachine#addWaiter}. */
+    Runnable addWaiter(CountDownLatch waiter) {
+        return machine.addWaiter(waiter);
     }
 
     /** Returns whether this hold is open, and its mode is at least as strong as {@code mode}. */

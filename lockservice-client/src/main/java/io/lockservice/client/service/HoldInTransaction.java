@@ -30,12 +30,17 @@ final class HoldInTransaction implements ThreadTransactions.KeptLock {
         Hold acquire(List<String> names, HoldSettings settings) throws InterruptedException;
     }
 
-    private HoldInTransaction(Calls calls, Hold acquired, List<String> names, HoldSettings settings) {
+    private HoldInTransaction(
+            Calls calls, ClientHold hold, boolean closesHold, List<String> names, HoldSettings settings) {
         this.calls = calls;
-        this.hold = acquired instanceof NestedHold nested ? nested.outer() : (ClientHold) acquired;
-        this.keys = names.stream().map(each -> key(calls, each)).collect(Collectors.toSet());
+        this.hold = hold;
+        this.keys = names.stream()
+                // The node of a permit does not have the name of its semaphore.
+                .filter(each -> settings.permits() > 0 || hold.hasLock(calls.fullName(each)))
+                .map(each -> key(calls, each))
+                .collect(Collectors.toSet());
         this.settings = settings;
-        this.closesHold = acquired instanceof ClientHold;
+        this.closesHold = closesHold;
     }
 
     /** Returns a view of these locks. It reuses those that the transaction still keeps, and acquires only the others. */
@@ -58,14 +63,19 @@ final class HoldInTransaction implements ThreadTransactions.KeptLock {
         }
         if (used.isEmpty() || !missing.isEmpty()) {
             Hold acquired = acquisition.acquire(missing, settings.inTransactionOf(Thread.currentThread()));
-            HoldInTransaction added = new HoldInTransaction(calls, acquired, missing, settings);
-            transaction.keep(added);
-            used.add(added);
+            for (ClientHold part :
+                    acquired instanceof NestedHold nested ? nested.parts() : List.of((ClientHold) acquired)) {
+                boolean isNew = part.equals(NestedHold.acquiredFor(acquired));
+                HoldInTransaction added = new HoldInTransaction(calls, part, isNew, missing, settings);
+                transaction.keep(added);
+                used.add(added);
+            }
         }
         used.forEach(HoldInTransaction::onViewOpened);
-        // The last hold has the newest token.
-        return new NestedHold(
-                used.getLast().hold, String.join(", ", names), () -> used.forEach(HoldInTransaction::onViewClosed));
+        return NestedHold.of(
+                used.stream().map(each -> each.hold).toList(),
+                String.join(", ", names),
+                () -> used.forEach(HoldInTransaction::onViewClosed));
     }
 
     private static String key(Calls calls, String name) {

@@ -16,6 +16,7 @@ final class HoldMachine {
     private final long graceMs;
     private final CountDownLatch notHeld = new CountDownLatch(1);
     private final List<Runnable> listeners = new ArrayList<>();
+    private final List<CountDownLatch> waiters = new ArrayList<>(0);
     private volatile HoldPhase phase = HoldPhase.UNCHECKED;
 
     /** The reason for the stop or the loss. */
@@ -115,7 +116,7 @@ final class HoldMachine {
 
     /** Marks the hold as closed. Returns false if it was already closed. */
     synchronized boolean close() {
-        notHeld.countDown();
+        wakeWaiters();
         return transition(Event.CLOSE);
     }
 
@@ -126,6 +127,25 @@ final class HoldMachine {
         if (reason != null) {
             notifyApplication(reason);
         }
+    }
+
+    /**
+     * Counts {@code waiter} down when the hold becomes stopping, lost or closed, so that a thread can wait for several holds.
+     *
+     * @return an action that removes the waiter
+     */
+    synchronized Runnable addWaiter(CountDownLatch waiter) {
+        waiters.add(waiter);
+        return () -> {
+            synchronized (this) {
+                waiters.remove(waiter);
+            }
+        };
+    }
+
+    private void wakeWaiters() {
+        notHeld.countDown();
+        waiters.forEach(CountDownLatch::countDown);
     }
 
     /** Waits until the hold is stopping, lost or closed, or until the timeout expires. */
@@ -152,7 +172,7 @@ final class HoldMachine {
 
     private void notifyApplication(String cause) {
         reason = cause;
-        notHeld.countDown();
+        wakeWaiters();
         // Outside an election, calling a listener counts as the holder seeing the stop request. For a leader, only a
         // check by the callback's own thread counts.
         if (leader == null && !listeners.isEmpty()) {

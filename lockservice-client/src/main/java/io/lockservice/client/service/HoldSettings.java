@@ -46,6 +46,7 @@ record HoldSettings(
         BLOCKING,
         FUTURE,
         SEVERAL,
+        FUTURE_OF_SEVERAL,
         ELECTION,
         /** An election that a framework runs for the application. No caller would receive its errors. */
         MANAGED_ELECTION,
@@ -90,8 +91,8 @@ record HoldSettings(
                 }
                 case Options.Reentrant _ ->
                     require(
-                            use == Use.BLOCKING,
-                            "reentrant is an option of lock and tryLock, which know the holder's thread");
+                            use == Use.BLOCKING || use == Use.SEVERAL,
+                            "reentrant is an option of lock, tryLock, lockAll and tryLockAll, which know the holder's thread");
                 case ServiceParts.BeanOption option -> bean = option;
                 case Options.RetryOnError _ ->
                     require(isElection, "retryOnError is an option of elections; leave it out for a lock");

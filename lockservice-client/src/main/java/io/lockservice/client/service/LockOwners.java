@@ -145,7 +145,7 @@ final class LockOwners {
             ClientHold earlier = holds.get(key);
             if (earlier != null && earlier.failure() == null && earlier.isOpenIn(key.thread())) {
                 return "this thread holds " + key.fullName()
-                        + " already, and would wait for itself. Release it first. A single lock can be"
+                        + " already, and would wait for itself. Release it first. The call can be"
                         + " LockOption.reentrant(), in the same mode. Coroutines and other tasks that share threads need async()."
                         + " A transaction keeps its locks until it has completed";
             }

@@ -2,6 +2,7 @@ package io.lockservice.client.service;
 
 import io.lockservice.CellException;
 import io.lockservice.Hold;
+import io.lockservice.LockLostException;
 import io.lockservice.LockService;
 import io.lockservice.client.Pending;
 import io.lockservice.client.internal.lock.LockTarget;
@@ -13,7 +14,11 @@ import io.lockservice.client.lock.WaitResult;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,24 +39,73 @@ record Locks(Calls calls, SessionKeeper sessions, LockOwners owners) {
     Pending<Hold> lock(@Nullable Thread thread, String name, @Nullable Duration limit, HoldSettings settings) {
         ClientHold outer = thread == null ? null : owners.reentrantHold(thread, name, settings);
         if (outer != null) {
-            outer.throwIfFailed(outer.failure());
-            return Pending.of(new NestedHold(outer));
+            return reenter(List.of(outer), outer.name());
         }
-        return acquire(thread, List.of(name), settings.target(calls.fullName(name)), limit, settings);
+        return acquire(thread, List.of(name), settings.target(calls.fullName(name)), limit, settings)
+                .map(hold -> hold);
     }
 
-    /** Acquires all of these locks or none. */
+    /** Acquires all of these locks or none. A reentrant call acquires only those that the thread does not hold yet. */
     Pending<Hold> lockAll(
             @Nullable Thread thread, List<String> names, @Nullable Duration limit, HoldSettings settings) {
         if (names.isEmpty()) {
             throw new IllegalArgumentException("name at least one lock");
         }
-        List<String> fullNames = names.stream()
+        List<String> missing = new ArrayList<>();
+        Set<ClientHold> reentered = new LinkedHashSet<>();
+        for (String name : names) {
+            ClientHold hold = thread == null ? null : owners.reentrantHold(thread, name, settings);
+            if (hold == null) {
+                missing.add(name);
+            } else {
+                reentered.add(hold);
+            }
+        }
+        List<ClientHold> outer = List.copyOf(reentered);
+        if (missing.isEmpty()) {
+            return reenter(outer, String.join(", ", names));
+        }
+        requireHeld(outer);
+        List<String> fullNames = missing.stream()
                 .map(each -> Checked.nodeName("a lock", calls.fullName(each)))
                 .distinct()
                 .toList();
-        return acquire(
-                thread, names, LockTarget.all(fullNames, settings.options(), settings::stopMarginMs), limit, settings);
+        Pending<ClientHold> call = acquire(
+                thread,
+                missing,
+                LockTarget.all(fullNames, settings.options(), settings::stopMarginMs),
+                limit,
+                settings);
+        return outer.isEmpty()
+                ? call.map(hold -> hold)
+                : new Pending<>(
+                        call.future().compose(inner -> extend(outer, inner, String.join(", ", names))), call::cancel);
+    }
+
+    private static Pending<Hold> reenter(List<ClientHold> outer, String name) {
+        requireHeld(outer);
+        return Pending.of(NestedHold.of(outer, name, () -> {}));
+    }
+
+    private static void requireHeld(List<ClientHold> holds) {
+        holds.forEach(each -> each.throwIfFailed(each.failure()));
+    }
+
+    /**
+     * Combines the reentered holds with the new one, or releases the new one if they were lost during the wait. The new token may fence
+     * the resource of a reentered lock only if that lock had no other holder before this grant, so this method asks the cell.
+     */
+    private static Future<Hold> extend(List<ClientHold> outer, ClientHold inner, String name) {
+        return Future.join(outer.stream().map(ClientHold::verify).toList()).transform(_ -> {
+            try {
+                requireHeld(outer);
+            } catch (LockLostException lost) {
+                inner.end();
+                return Future.failedFuture(lost);
+            }
+            return Future.succeededFuture(NestedHold.closingLast(
+                    Stream.concat(outer.stream(), Stream.of(inner)).toList(), name));
+        });
     }
 
     /**
@@ -59,7 +113,7 @@ record Locks(Calls calls, SessionKeeper sessions, LockOwners owners) {
      * wait without a limit for a lock that it already holds, or the service has lost a claim. A claim is an ephemeral file with which the
      * application has reserved a name; see {@link Claims}.
      */
-    private Pending<Hold> acquire(
+    private Pending<ClientHold> acquire(
             @Nullable Thread thread,
             List<String> names,
             LockTarget target,
@@ -90,7 +144,7 @@ record Locks(Calls calls, SessionKeeper sessions, LockOwners owners) {
         if (owner != null) {
             owners.track(owner, held);
         }
-        return new Pending<>(held.map(hold -> hold), waiting::end);
+        return new Pending<>(held, waiting::end);
     }
 
     /**

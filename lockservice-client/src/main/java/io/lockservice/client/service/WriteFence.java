@@ -27,11 +27,11 @@ record WriteFence(@Nullable String granted, List<Hold> holds) {
     }
 
     WriteFence and(Hold given) {
-        Hold hold = given instanceof NestedHold nested ? nested.outer() : given;
+        Hold hold = given instanceof NestedHold nested ? nested.newest() : given;
         String sequencer = hold instanceof ClientHold own ? own.grantedSequencer() : hold.sequencer();
         return new WriteFence(
                 and(sequencer).granted(),
-                Stream.concat(holds.stream(), Stream.of(hold)).toList());
+                Stream.concat(holds.stream(), Stream.of(given)).toList());
     }
 
     /** Sends the write with the current sequencer of its holds. Must be called on the event loop. */

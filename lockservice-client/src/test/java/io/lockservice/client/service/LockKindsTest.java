@@ -107,7 +107,6 @@ class LockKindsTest extends ServiceFixture {
                         () -> own.lock(name, LockOption.permits(0)),
                         () -> own.lock(name, TWO, LockOption.shared()),
                         () -> own.lockAll(List.of()),
-                        () -> own.lockAll(List.of(name), AGAIN),
                         () -> own.elect(name, hold -> {}, TWO),
                         () -> own.ownShards(name, 0, (shard, hold) -> {}))
                 .forEach(call -> assertThrows(IllegalArgumentException.class, call));
