@@ -173,9 +173,13 @@ final class WithoutGrantTest {
     void overDns() throws IOException {
         for (int type = 0; type <= 257; type++) {
             for (String pattern : List.of("%s.service", "1.%s.service", "_%s._tcp.service", "%s")) {
+                String fakeBefore = askDns(pattern.formatted("fake") + ".test.ls", type);
                 String real = askDns(pattern.formatted("real") + ".test.ls", type);
                 assertFalse(real.contains("hidden"), real);
-                assertEquals(askDns(pattern.formatted("fake") + ".test.ls", type), real.replace("real", "fake"));
+                // The serial number in a response is the revision, which changes when a session of another test expires.
+                if (!fakeBefore.equals(real.replace("real", "fake"))) {
+                    assertEquals(askDns(pattern.formatted("fake") + ".test.ls", type), real.replace("real", "fake"));
+                }
             }
             for (String zone : List.of("service.test.ls", "test.ls", "ls")) {
                 String response = askDns(zone, type);

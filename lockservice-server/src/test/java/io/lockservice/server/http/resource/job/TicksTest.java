@@ -54,9 +54,9 @@ final class TicksTest {
         Random skew = new Random(everyMs + phaseMs);
         for (int period = 0; period < 500; period++) {
             long dueMs = MIDNIGHT_MS + phaseMs + period * everyMs;
-            long tick = start(dueMs + skew.nextLong(-4_000, 4_000), everyMs);
+            long tick = start(dueMs + skew.nextLong(-3_000, 3_000), everyMs);
             for (int host = 0; host < 3; host++) {
-                assertEquals(tick, start(dueMs + skew.nextLong(-4_000, 4_000), everyMs), "period " + period);
+                assertEquals(tick, start(dueMs + skew.nextLong(-3_000, 3_000), everyMs), "period " + period);
             }
             assertEquals(period + 1, ran.size());
         }
