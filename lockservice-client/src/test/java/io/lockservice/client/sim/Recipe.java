@@ -21,6 +21,7 @@ enum Recipe {
     SERVICE_ELECTION,
     SERVICE_SHARDS,
     SERVICE_JOB,
+    SERVICE_ADVERTISED_LEADER,
     SERVICE_LEADER_WATCH;
 
     Rounds rounds(World world) {
@@ -43,6 +44,7 @@ enum Recipe {
             case SERVICE_PERMIT -> ServiceLockRounds::permit;
             case SERVICE_ELECTION -> new ServiceElectionRounds(world);
             case SERVICE_JOB -> new ServiceJobRounds(world);
+            case SERVICE_ADVERTISED_LEADER -> new AdvertisedLeaderRounds(world);
             case SERVICE_SHARDS -> new ServiceShardRounds(world);
             case SERVICE_LEADER_WATCH -> new LeaderWatchRounds(world);
         };

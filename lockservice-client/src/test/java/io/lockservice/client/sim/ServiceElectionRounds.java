@@ -12,17 +12,33 @@ import java.util.List;
 
 /** Candidates of {@code LockService}, whose work returns, fails or is stopped. In the calm one of them leads, and no other works. */
 final class ServiceElectionRounds implements Rounds {
-    private static final String NAME = Cell.ROOT + "/primary";
-
     private final World world;
+    private final String name;
+    private final Extension extension;
     private final List<Candidate> standing = new ArrayList<>();
     private final List<Hold> working = new ArrayList<>();
 
+    /** What a recipe adds to the election. */
+    interface Extension {
+        default List<LockOption> options(Program program) {
+            return List.of();
+        }
+
+        /** Runs at the start of each term. */
+        default void leads(Program program, Hold hold) {}
+    }
+
     ServiceElectionRounds(World world) {
+        this(world, Cell.ROOT + "/primary", new Extension() {});
+    }
+
+    ServiceElectionRounds(World world, String name, Extension extension) {
         this.world = world;
-        world.trace.allowError("the leader's work for " + NAME + " failed");
+        this.name = name;
+        this.extension = extension;
+        world.trace.allowError("the leader's work for " + name + " failed");
         // The candidate judges the reason itself.
-        world.trace.allowError("this client is no longer a candidate for " + NAME);
+        world.trace.allowError("this client is no longer a candidate for " + name);
     }
 
     @Override
@@ -34,7 +50,7 @@ final class ServiceElectionRounds implements Rounds {
     public Future<?> round(Program program, String strand) {
         Candidate candidate = new Candidate(program.service());
         standing.add(candidate);
-        world.beliefs.interest(program.name, NAME, () -> standing.contains(candidate));
+        world.beliefs.interest(program.name, name, () -> standing.contains(candidate));
         return program.inThread(candidate::stand).andThen(ended -> standing.remove(candidate));
     }
 
@@ -43,7 +59,7 @@ final class ServiceElectionRounds implements Rounds {
         world.trace.expect(
                 working.size() == (standing.isEmpty() ? 0 : 1)
                         && working.stream().allMatch(Hold::isHeld),
-                () -> NAME + " has " + standing.size() + " candidates, and work runs under " + working);
+                () -> name + " has " + standing.size() + " candidates, and work runs under " + working);
     }
 
     private final class Candidate implements LeaderWork<RuntimeException> {
@@ -61,6 +77,7 @@ final class ServiceElectionRounds implements Rounds {
             List<LockOption> options = new ArrayList<>(List.of(
                     LockOption.retryOnError(),
                     LockOption.stopTimeout(Duration.ofMillis(program.random.timeMs(30_000)))));
+            options.addAll(extension.options(program));
             maxHoldMs = Holding.limitSometimes(program.random, options, 8_000);
             if (program.random.percent(20)) {
                 options.add(LockOption.stopMargin(Duration.ofMillis(program.options.leaseMs() / 4)));
@@ -80,15 +97,16 @@ final class ServiceElectionRounds implements Rounds {
 
         private boolean elect(LockOption[] options) throws InterruptedException {
             if (program.random.percent(50)) {
-                service.api.elect(NAME, this, options);
+                service.api.elect(name, this, options);
             } else {
-                service.await(service.api.async().startCandidacy(NAME, this, options));
+                service.await(service.api.async().startCandidacy(name, this, options));
             }
             return true;
         }
 
         @Override
         public void lead(Hold hold) throws InterruptedException {
+            extension.leads(program, hold);
             working.add(hold);
             hasFinished = false;
             try {

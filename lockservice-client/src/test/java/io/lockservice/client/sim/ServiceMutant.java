@@ -148,6 +148,20 @@ enum ServiceMutant {
             Recipe.SERVICE_LOCK,
             Kind.PAUSE,
             "the cell keeps \\["),
+    A_TAG_OUTLASTS_ITS_HOLD(
+            "server/registry/RegistryChanges",
+            "step.locks.add(name);",
+            "",
+            Recipe.SERVICE_ADVERTISED_LEADER,
+            Kind.FORCED_RELEASE,
+            "a lookup finds .* while the lock is held by"),
+    A_TERM_BEGINS_WITHOUT_ITS_TAG(
+            "internal/election/Campaign",
+            "result.succeeded() && !isEnding",
+            "!isEnding",
+            Recipe.SERVICE_ADVERTISED_LEADER,
+            Kind.DENIAL,
+            "leads without its tag"),
     A_LOSS_ENDS_THE_CANDIDACY(
             "service/Candidacy",
             "succeededFuture(wasStopped)",
