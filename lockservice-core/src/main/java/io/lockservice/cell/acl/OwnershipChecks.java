@@ -1,8 +1,7 @@
 package io.lockservice.cell.acl;
 
-import io.lockservice.wire.Feature;
-import io.lockservice.api.LeaderMarks;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.LeaderMarks;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
@@ -12,6 +11,7 @@ import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.request.Right;
+import io.lockservice.wire.Feature;
 import org.jspecify.annotations.Nullable;
 
 /** What the right to write does not allow with strict ACLs: taking what others hold, and deleting a restriction. */
