@@ -31,6 +31,7 @@ import io.lockservice.client.transport.SocketTransport;
 import io.lockservice.client.transport.Transport;
 import io.lockservice.client.transport.channel.ChannelSettings;
 import io.lockservice.client.transport.channel.ChannelTransport;
+import io.lockservice.spi.OpenClients;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -199,6 +200,9 @@ public final class LockServiceClient implements AutoCloseable {
                 loop, createTransport(vertx, loop, options), options, newRandomness(), ownedVertx);
         if (!options.credentialFiles().isEmpty()) {
             client.credentialRenewal = Renewal.begin(vertx, options.credentialFiles());
+        }
+        if (OpenClients.isRecording()) {
+            new TestAccess(client).publish(client.settings.addresses());
         }
         return client;
     }

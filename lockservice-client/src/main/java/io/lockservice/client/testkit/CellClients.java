@@ -5,8 +5,11 @@ import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.TestAccess;
 import io.lockservice.client.calls.NodeApi;
 import io.lockservice.server.config.CellConfig;
+import io.lockservice.spi.OpenClient;
+import io.lockservice.spi.OpenClients;
 import io.lockservice.text.HostPort;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -29,12 +32,13 @@ final class CellClients {
     private final NetClient outwards;
     private final Map<String, ClientNetwork> networks = new LinkedHashMap<>();
     private final Map<String, LockServiceClient> clients = new LinkedHashMap<>();
-    private final Map<LockServiceClient, Pause> pauses = new LinkedHashMap<>();
+    private final Map<OpenClient, Pause> pauses = new LinkedHashMap<>();
     private @Nullable LockServiceClient operator;
     private int unnamed;
 
     CellClients(CellConfig config) {
         this.config = config;
+        OpenClients.startRecording();
         // A single event loop, because the proxies are not thread-safe.
         this.vertx = Vertx.vertx(new VertxOptions()
                 .setEventLoopPoolSize(1)
@@ -107,23 +111,37 @@ final class CellClients {
         }
     }
 
-    synchronized void pause(LockServiceClient client, Duration atMost) {
-        nameOf(client);
-        resume(client);
-        pauses.put(client, Pause.begin(client.loop()::execute, atMost));
+    /** Returns the open clients in this JVM that connect through the network with this name. Throws if there are none. */
+    synchronized List<OpenClient> using(String name) {
+        ClientNetwork network = networks.get(name);
+        List<OpenClient> found = network == null ? List.of() : OpenClients.using(List.of(network.urls()));
+        if (found.isEmpty()) {
+            throw new IllegalArgumentException("no open client in this JVM uses the network " + name
+                    + ". For a client in another process, use partition() and wait for its lease to expire");
+        }
+        return found;
     }
 
-    synchronized void resume(LockServiceClient client) {
+    synchronized void pause(OpenClient client, Duration atMost) {
+        resume(client);
+        pauses.put(client, Pause.begin(client::execute, atMost));
+    }
+
+    synchronized void resume(OpenClient client) {
         Pause pause = pauses.remove(client);
         if (pause != null) {
             pause.end();
         }
     }
 
+    synchronized boolean isPaused(OpenClient client) {
+        Pause pause = pauses.get(client);
+        return pause != null && !pause.isOver();
+    }
+
     /** Whether requests of the client would not get through now. */
     synchronized boolean isCutOff(LockServiceClient client) {
-        Pause pause = pauses.get(client);
-        return (pause != null && !pause.isOver())
+        return isPaused(new TestAccess(client))
                 || (clients.containsValue(client) && networkOf(client).isFaulty());
     }
 
@@ -139,7 +157,7 @@ final class CellClients {
 
     synchronized void close(LockServiceClient client) {
         String name = nameOf(client);
-        resume(client);
+        resume(new TestAccess(client));
         networkOf(client).heal();
         client.close();
         clients.remove(name);

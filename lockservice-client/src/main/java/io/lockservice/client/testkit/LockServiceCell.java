@@ -5,12 +5,14 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.TestAccess;
 import io.lockservice.client.calls.ApiRequest;
 import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.engine.Await;
 import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.server.ReplicaServer;
+import io.lockservice.spi.OpenClient;
 import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -290,12 +292,27 @@ public final class LockServiceCell implements AutoCloseable {
      * @param atMost the client resumes by itself after this time
      */
     public void pause(LockServiceClient client, Duration atMost) {
-        clients.pause(client, atMost);
+        clients.pause(new TestAccess(client), atMost);
+    }
+
+    /**
+     * Same as {@link #pause(LockServiceClient, Duration)}, for all clients in this JVM that connect through the {@linkplain #network(String)
+     * network} with this name. That includes the clients that the application under test has created.
+     *
+     * @throws IllegalArgumentException if there is no such client
+     */
+    public void pause(String network, Duration atMost) {
+        clients.using(network).forEach(each -> clients.pause(each, atMost));
     }
 
     /** Resumes a paused client. */
     public void resume(LockServiceClient client) {
-        clients.resume(client);
+        clients.resume(new TestAccess(client));
+    }
+
+    /** Resumes the clients that connect through the network with this name. */
+    public void resume(String network) {
+        clients.using(network).forEach(clients::resume);
     }
 
     /**
@@ -308,13 +325,34 @@ public final class LockServiceCell implements AutoCloseable {
      * real order, use {@link #partition} or {@link #pause} and wait for the lease to end.
      */
     public void expire(Session session) {
-        replicas.expire(session.id());
-        LockServiceClient operator = clients.operator();
-        ApiRequest readSession = SessionApi.getSession(session.id()).operation();
-        BoundedWaits.until(() -> pollSessionExpired(operator, readSession, session.id()), "expiring the session");
+        expireInCell(session.id());
         if (!clients.isCutOff(session.client())) {
+            ApiRequest readSession = SessionApi.getSession(session.id()).operation();
             Await.quietly("reading the session", session.execute(readSession), CLIENT_TIMEOUT_MS);
         }
+    }
+
+    /**
+     * Same as {@link #expire(Session)}, for the sessions of all clients in this JVM that connect through the {@linkplain #network(String)
+     * network} with this name. That includes the clients that the application under test has created.
+     *
+     * @throws IllegalArgumentException if there is no such client
+     */
+    public void expire(String network) {
+        for (OpenClient client : clients.using(network)) {
+            client.sessions().forEach(this::expireInCell);
+            if (!clients.isPaused(client) && !network(network).isFaulty()) {
+                Await.quietly(
+                        "reading the sessions", Future.fromCompletionStage(client.checkSessions()), CLIENT_TIMEOUT_MS);
+            }
+        }
+    }
+
+    private void expireInCell(String session) {
+        replicas.expire(session);
+        LockServiceClient operator = clients.operator();
+        ApiRequest readSession = SessionApi.getSession(session).operation();
+        BoundedWaits.until(() -> pollSessionExpired(operator, readSession, session), "expiring the session");
     }
 
     private @Nullable Boolean pollSessionExpired(LockServiceClient operator, ApiRequest readSession, String session) {

@@ -191,6 +191,28 @@ class ClientFaultsTest {
     }
 
     @Test
+    void anApplicationsOwnClientCanBeExpiredAndPaused(LockServiceCell cell) {
+        try (LockServiceClient own =
+                LockServiceClient.connect(cell.network("own").clientOptions())) {
+            Session bystander = cell.session("bystander");
+            HeldLock expired =
+                    acquired(cell.session(own, SessionOptions.named("own")), "/ls/local/own", LockOptions.exclusive());
+            cell.expire("own");
+            assertFalse(expired.isHeld());
+
+            HeldLock paused = acquired(cell.session(own, SHORT), "/ls/local/own", LockOptions.exclusive());
+            cell.pause("own", LONG);
+            assertTrue(acquired(bystander, "/ls/local/own", LockOptions.exclusive())
+                            .token()
+                    > paused.token());
+            cell.resume("own");
+            assertFalse(LockServiceCell.await(paused.check()));
+        }
+        assertThrows(IllegalArgumentException.class, () -> cell.expire("own"));
+        assertThrows(IllegalArgumentException.class, () -> cell.pause("unknown", LONG));
+    }
+
+    @Test
     void aClosedClientIsForgotten(LockServiceCell cell) {
         LockServiceClient first = cell.client("short-lived");
         cell.close(first);

@@ -91,15 +91,19 @@ public interface TestCell extends AutoCloseable {
     void heal(String name);
 
     /**
-     * Stops the keep-alives of a {@link #client} until {@link #resume(String)} is called or {@code atMost} has elapsed. The program's
-     * threads keep running.
+     * Freezes the client {@code name} until {@link #resume(String)} is called or {@code atMost} has elapsed. The client sends no keep-alives
+     * and reports no losses, but the program's threads keep running. With {@link #APPLICATION}, this affects all clients of the
+     * application under test, which must run in this JVM.
      */
     void pause(String name, Duration atMost);
 
     /** Resumes a paused client. */
     void resume(String name);
 
-    /** Ends the leases of a {@link #client} at once, so that it loses its locks and registrations. */
+    /**
+     * Ends the leases of the client {@code name} at once, so that it loses its locks and registrations. With {@link #APPLICATION}, this
+     * affects all clients of the application under test, which must run in this JVM.
+     */
     void expire(String name);
 
     /** Waits until a replica leads, and returns its id. */

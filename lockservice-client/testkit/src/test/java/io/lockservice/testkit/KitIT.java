@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.CellException;
 import io.lockservice.Hold;
+import io.lockservice.LockLostException;
 import io.lockservice.LockService;
 import io.lockservice.UnavailableException;
 import java.io.IOException;
@@ -58,6 +59,23 @@ class KitIT {
         }
         assertThrows(IllegalStateException.class, cell::close);
         assertThrows(IllegalArgumentException.class, () -> cell.expire(TestCell.APPLICATION));
+    }
+
+    @Test
+    void theApplicationCanBeExpiredAndPaused(TestCell cell) throws Exception {
+        try (LockService application =
+                LockService.builder().lease(Duration.ofSeconds(4)).connect()) {
+            Hold expired = application.lock("/ls/local/application");
+            cell.expire(TestCell.APPLICATION);
+            assertFalse(expired.isHeld());
+            assertThrows(LockLostException.class, expired::close);
+
+            Hold paused = application.lock(expired.name());
+            cell.pause(TestCell.APPLICATION, Duration.ofMinutes(10));
+            assertTrue(cell.client("successor").lock(paused.name()).token() > paused.token());
+            cell.resume(TestCell.APPLICATION);
+            assertThrows(LockLostException.class, paused::close);
+        }
     }
 
     @Test

@@ -81,6 +81,8 @@ class TestingExampleTest {
                 network.delay(Duration.ofMillis(200));
                 network.heal();
                 assertTrue(session.isSafe());
+                cell.expire("application");
+                assertFalse(session.isSafe());
             }
         }
     }

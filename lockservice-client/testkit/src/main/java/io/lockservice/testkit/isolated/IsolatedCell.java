@@ -60,14 +60,6 @@ public final class IsolatedCell implements TestCell {
         });
     }
 
-    private LockServiceClient own(String name) {
-        if (!services.containsKey(name)) {
-            throw new IllegalArgumentException("the cell has not created a client named " + name
-                    + ". For a program's own client, use partition() and wait for its lease");
-        }
-        return cell.client(name);
-    }
-
     @Override
     public Map<String, String> properties(String name) {
         ClientNetwork network = cell.network(name);
@@ -116,7 +108,7 @@ public final class IsolatedCell implements TestCell {
 
     @Override
     public void pause(String name, Duration atMost) {
-        cell.pause(own(name), atMost);
+        cell.pause(name, atMost);
     }
 
     @Override
@@ -126,12 +118,12 @@ public final class IsolatedCell implements TestCell {
 
     @Override
     public void resume(String name) {
-        cell.resume(own(name));
+        cell.resume(name);
     }
 
     @Override
     public void expire(String name) {
-        own(name).sessions().forEach(cell::expire);
+        cell.expire(name);
     }
 
     @Override
