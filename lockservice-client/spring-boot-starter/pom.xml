@@ -18,6 +18,8 @@
   <properties>
     <module.name>io.lockservice.spring.boot</module.name>
     <starter.package>io.lockservice.spring.boot</starter.package>
+    <!-- The key expressions in the tests use the names of parameters, as applications with Spring Boot's parent POM do. -->
+    <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>
 
   <dependencyManagement>
@@ -81,6 +83,12 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-context</artifactId>
+      <version>${spring-cloud.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-loadbalancer</artifactId>
       <version>${spring-cloud.version}</version>
       <scope>provided</scope>
     </dependency>

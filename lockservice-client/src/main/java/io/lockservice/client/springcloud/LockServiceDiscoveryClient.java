@@ -5,6 +5,7 @@ import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Service;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.function.Function;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
@@ -29,11 +30,14 @@ public final class LockServiceDiscoveryClient implements DiscoveryClient {
     private final NameRegistry registry;
     private final BoundedWait wait;
     private final int order;
+    private final InstanceSelection selection;
 
-    private LockServiceDiscoveryClient(NameRegistry registry, BoundedWait wait, int order) {
+    private LockServiceDiscoveryClient(
+            NameRegistry registry, BoundedWait wait, int order, InstanceSelection selection) {
         this.registry = registry;
         this.wait = wait;
         this.order = order;
+        this.selection = selection;
     }
 
     /**
@@ -51,7 +55,13 @@ public final class LockServiceDiscoveryClient implements DiscoveryClient {
      * @param order the position among several discovery clients; the smallest comes first
      */
     public static LockServiceDiscoveryClient of(NameRegistry registry, long waitMs, int order) {
-        return new LockServiceDiscoveryClient(registry, new BoundedWait(registry, waitMs), order);
+        return new LockServiceDiscoveryClient(
+                registry, new BoundedWait(registry, waitMs), order, InstanceSelection.ALL);
+    }
+
+    /** Returns a copy that finds only the instances that have all the tags which {@code tagsByService} returns for the service's name. */
+    public LockServiceDiscoveryClient withTags(Function<String, List<String>> tagsByService) {
+        return new LockServiceDiscoveryClient(registry, wait, order, new InstanceSelection(tagsByService));
     }
 
     @Override
@@ -70,9 +80,7 @@ public final class LockServiceDiscoveryClient implements DiscoveryClient {
         Service service = known.succeeded()
                 ? known.result()
                 : wait.result(() -> registry.resolve(serviceId), "who offers " + serviceId);
-        return service.instances().stream()
-                .<ServiceInstance>map(each -> new LockServiceInstance(each.service(), each.id(), each.instance()))
-                .toList();
+        return selection.from(service);
     }
 
     /** Returns the sorted names of all services that have instances. Queries the cell on every call. */

@@ -3,6 +3,8 @@ package io.lockservice.client.springcloud;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Service;
 import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
@@ -20,10 +22,12 @@ import reactor.core.scheduler.Schedulers;
 public final class LockServiceReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     private final NameRegistry registry;
     private final int order;
+    private final InstanceSelection selection;
 
-    private LockServiceReactiveDiscoveryClient(NameRegistry registry, int order) {
+    private LockServiceReactiveDiscoveryClient(NameRegistry registry, int order, InstanceSelection selection) {
         this.registry = registry;
         this.order = order;
+        this.selection = selection;
     }
 
     /** Creates a client with Spring's default order. The caller remains responsible for closing the registry. */
@@ -33,7 +37,12 @@ public final class LockServiceReactiveDiscoveryClient implements ReactiveDiscove
 
     /** Creates a client with the given order. If there are several discovery clients, Spring asks the one with the lowest order first. */
     public static LockServiceReactiveDiscoveryClient of(NameRegistry registry, int order) {
-        return new LockServiceReactiveDiscoveryClient(registry, order);
+        return new LockServiceReactiveDiscoveryClient(registry, order, InstanceSelection.ALL);
+    }
+
+    /** Returns a copy that finds only the instances that have all the tags which {@code tagsByService} returns for the service's name. */
+    public LockServiceReactiveDiscoveryClient withTags(Function<String, List<String>> tagsByService) {
+        return new LockServiceReactiveDiscoveryClient(registry, order, new InstanceSelection(tagsByService));
     }
 
     @Override
@@ -51,8 +60,7 @@ public final class LockServiceReactiveDiscoveryClient implements ReactiveDiscove
             Future<Service> known = registry.resolve(serviceId);
             Mono<Service> service =
                     known.succeeded() ? Mono.just(known.result()) : queryCell(() -> registry.resolve(serviceId));
-            return service.flatMapIterable(Service::instances)
-                    .map(each -> new LockServiceInstance(each.service(), each.id(), each.instance()));
+            return service.flatMapIterable(selection::from);
         });
     }
 

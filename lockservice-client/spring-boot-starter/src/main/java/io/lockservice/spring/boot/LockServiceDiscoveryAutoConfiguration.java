@@ -3,6 +3,7 @@ package io.lockservice.spring.boot;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.springcloud.LockServiceDiscoveryClient;
 import io.lockservice.client.springcloud.LockServiceReactiveDiscoveryClient;
+import io.lockservice.spring.boot.balancer.WeightsByDefault;
 import java.util.Map;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -16,6 +17,7 @@ import org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClientAutoConfiguration;
 import org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClientAutoConfiguration;
+import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClients;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -47,6 +49,12 @@ class LockServiceDiscoveryAutoConfiguration {
                         "lockserviceDefaults", Map.of("spring.cloud.loadbalancer.cache.ttl", "1s")));
     }
 
+    /** Makes Spring Cloud's load balancer follow the weights of the instances. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LoadBalancerClients.class)
+    @LoadBalancerClients(defaultConfiguration = WeightsByDefault.class)
+    static class Weights {}
+
     /** For callers that may block. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnBlockingDiscoveryEnabled
@@ -55,7 +63,8 @@ class LockServiceDiscoveryAutoConfiguration {
         @ConditionalOnMissingBean
         LockServiceDiscoveryClient lockServiceDiscoveryClient(NameRegistry names, LockServiceProperties properties) {
             return LockServiceDiscoveryClient.of(
-                    names, properties.discovery().timeout().toMillis(), DiscoveryClient.DEFAULT_ORDER);
+                            names, properties.discovery().timeout().toMillis(), DiscoveryClient.DEFAULT_ORDER)
+                    .withTags(properties.discovery()::tagsOf);
         }
     }
 
@@ -65,8 +74,9 @@ class LockServiceDiscoveryAutoConfiguration {
     static class Reactive {
         @Bean
         @ConditionalOnMissingBean
-        LockServiceReactiveDiscoveryClient lockServiceReactiveDiscoveryClient(NameRegistry names) {
-            return LockServiceReactiveDiscoveryClient.of(names);
+        LockServiceReactiveDiscoveryClient lockServiceReactiveDiscoveryClient(
+                NameRegistry names, LockServiceProperties properties) {
+            return LockServiceReactiveDiscoveryClient.of(names).withTags(properties.discovery()::tagsOf);
         }
     }
 }

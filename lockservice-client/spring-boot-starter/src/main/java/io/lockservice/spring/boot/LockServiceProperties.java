@@ -34,7 +34,7 @@ import org.springframework.core.env.Environment;
  * @param verifyHostName whether the certificate of a replica must be valid for the host in its address
  * @param bearerToken token with which the client authenticates
  * @param bearerTokenFile file with the token, which is read again when it changes
- * @param directory directory of the locks of ShedLock, Spring Integration and the leaders.
+ * @param directory directory of the jobs, and of the locks of the annotations, ShedLock and Spring Integration.
  *     Default: /ls/local/ and the application's name
  * @param baseDirectory directory against which the LockService bean resolves relative names. Default: none
  * @param client how the client calls the cell
@@ -170,11 +170,23 @@ record LockServiceProperties(
      * @param enabled whether Spring Cloud finds services in the cell
      * @param maxServices maximum number of services that are kept up to date
      * @param timeout how long the first call for a service waits for the cell
+     * @param tags tags that an instance of any service must have to be found. Default: none
+     * @param serviceTags tags for individual services, by the name of the service. They replace lockservice.discovery.tags, and the value *
+     *     selects all instances
      */
     record Discovery(
             @DefaultValue("true") boolean enabled,
             @DefaultValue("256") int maxServices,
-            @DefaultValue("5s") Duration timeout) {}
+            @DefaultValue("5s") Duration timeout,
+            @DefaultValue List<String> tags,
+            @DefaultValue Map<String, List<String>> serviceTags) {
+        /** Returns the tags that an instance of this service must have. */
+        List<String> tagsOf(String service) {
+            List<String> own = serviceTags.getOrDefault(service, List.of());
+            return (own.isEmpty() ? tags : own)
+                    .stream().filter(tag -> !tag.equals("*")).toList();
+        }
+    }
 
     /**
      * How this application is registered.

@@ -29,6 +29,8 @@
  *   <li>A stopping application reports that it is draining, and waits up to 3 s for the cell to confirm. It then keeps serving for
  *       {@code lockservice.registration.drain-time}, unless the instance was never up.
  *   <li>The starter lowers the default of {@code spring.cloud.loadbalancer.cache.ttl} to 1 s.
+ *   <li>The load balancer follows the weights of the instances, unless the application sets
+ *       {@code spring.cloud.loadbalancer.configurations}, or defines its own load balancer or instance list for the service.
  * </ul>
  *
  * <p><b>Elections.</b> {@link io.lockservice.Leads} describes a leader that is a bean. The rest is about {@code lockservice.leader.roles}.

@@ -57,7 +57,10 @@ public final class PropertyCheck implements SmartInitializingSingleton {
                     "no LockServiceClient bean of its own"),
             new Use("session\\..*", "lockServiceSessionOptions", "no SessionOptions bean of its own"),
             new Use("discovery.max-services", "lockServiceNameRegistry", "no NameRegistry bean of its own"),
-            new Use("discovery.enabled", "lockServiceLoadBalancerDefaults", "Spring Cloud with discovery"),
+            new Use(
+                    "discovery\\.(enabled|tags|service-tags)",
+                    "lockServiceLoadBalancerDefaults",
+                    "Spring Cloud with discovery"),
             new Use(
                     "discovery.timeout",
                     "lockServiceDiscoveryClient",
