@@ -23,6 +23,8 @@
     <enforcer.skip>true</enforcer.skip>
     <spring-boot.version>${spring-boot-3.version}</spring-boot.version>
     <spring-cloud.version>4.3.3</spring-cloud.version>
+    <!-- The key expressions in the tests use the names of parameters, as applications with Spring Boot's parent POM do. -->
+    <maven.compiler.parameters>true</maven.compiler.parameters>
     <!-- What this Spring Boot chooses. -->
     <junit.version>5.12.2</junit.version>
     <micrometer.version>1.15.12</micrometer.version>

@@ -1,5 +1,6 @@
 package io.lockservice;
 
+import io.lockservice.spi.Current;
 import java.time.Duration;
 
 /**
@@ -25,6 +26,18 @@ import java.time.Duration;
  * {@link #isHeld} is not enough, because the process may pause between the check and the write, and lose the lock during that pause.
  */
 public interface Hold extends AutoCloseable {
+    /**
+     * Returns the hold of the innermost method with {@link Locked} or {@link Once} that the calling thread is in. Do not close this hold.
+     *
+     * @throws IllegalStateException if the thread is in no such method
+     */
+    static Hold current() {
+        return Current.HOLDS
+                .orElseThrow(() -> new IllegalStateException("this thread is not in a method with @Locked or @Once."
+                        + " These annotations apply only to calls that come from outside the Spring bean"))
+                .getLast();
+    }
+
     /** Returns the name of the lock, as it was requested. */
     String name();
 

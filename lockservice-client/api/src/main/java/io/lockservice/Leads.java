@@ -25,6 +25,12 @@ public @interface Leads {
     String value();
 
     /**
+     * A tag, such as {@code leader}, that the application's registered instance has while this bean leads. Callers can select the leader by
+     * that tag. Spring property placeholders are resolved. By default, the leader has no tag.
+     */
+    String tag() default "";
+
+    /**
      * The bean's {@link LockOption#stopTimeout}, such as {@code 60s}. Spring property placeholders are resolved. By default, the grace
      * period is half the client timeout, and the context waits for the callback for up to
      * {@code spring.lifecycle.timeout-per-shutdown-phase}.

@@ -4,8 +4,7 @@ import io.lockservice.Hold;
 import io.lockservice.LeaderWork;
 import io.lockservice.LeadershipEvent;
 import io.lockservice.Leads;
-import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
-import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import io.lockservice.Once;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;
@@ -22,7 +21,6 @@ import org.springframework.web.client.RestClient;
 
 @SpringBootApplication
 @EnableScheduling
-@EnableSchedulerLock(defaultLockAtMostFor = "1m")
 public class OrdersApplication {
     public static void main(String[] args) {
         SpringApplication.run(OrdersApplication.class, args);
@@ -53,8 +51,8 @@ class Orders {
         this.http = http.build();
     }
 
+    @Once("report")
     @Scheduled(fixedRate = 5_000)
-    @SchedulerLock(name = "report", lockAtLeastFor = "4s")
     void report() {
         LOG.info("only this instance writes the report now");
     }

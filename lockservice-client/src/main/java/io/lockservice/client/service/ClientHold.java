@@ -7,6 +7,7 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.Sequencer;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionListener;
+import io.lockservice.client.internal.lock.ThreadTransactions;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Checked;
@@ -424,6 +425,14 @@ final class ClientHold implements Hold, Resource {
                 }))
                 .toList());
         return calls.loop.within(calls.client.retries().connection().outageTimeoutMs(), checked);
+    }
+
+    /** Asks the cell whether the locks are still held, and throws if they were lost. This method blocks. */
+    void verifyBeforeCommit() {
+        ThreadTransactions.verifyBeforeCommit(calls.client, this::verify);
+        if (phase().state == HoldState.LOST) {
+            throwIfFailed(failure());
+        }
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.lockservice.client.service;
 
 import io.lockservice.Hold;
-import io.lockservice.HoldState;
 import io.lockservice.LockLostException;
 import io.lockservice.client.internal.lock.ThreadTransactions;
 import java.util.ArrayList;
@@ -92,10 +91,7 @@ final class HoldInTransaction implements ThreadTransactions.KeptLock {
 
     @Override
     public void requireHeld() {
-        ThreadTransactions.verifyBeforeCommit(calls.client, hold::verify);
-        if (hold.phase().state == HoldState.LOST) {
-            hold.throwIfFailed(hold.failure());
-        }
+        hold.verifyBeforeCommit();
     }
 
     @Override

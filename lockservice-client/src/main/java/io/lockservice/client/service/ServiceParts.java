@@ -29,6 +29,15 @@ public record ServiceParts(LockServiceClient client, SessionOptions sessions, bo
         return hold instanceof ClientHold own ? own.isActive() : hold.isHeld();
     }
 
+    /** Asks the cell whether a hold is still valid, and throws if it was lost. Does nothing for another implementation. */
+    public static void verifyBeforeCommit(Hold hold) {
+        if (hold instanceof NestedHold nested) {
+            nested.parts().forEach(ClientHold::verifyBeforeCommit);
+        } else if (hold instanceof ClientHold own) {
+            own.verifyBeforeCommit();
+        }
+    }
+
     /**
      * Asks the candidates and shard owners of a service to stop, and rejects new ones. Does nothing for another implementation.
      *

@@ -1,5 +1,6 @@
 package io.lockservice.spring.boot;
 
+import io.lockservice.LockOption;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.springcloud.LockServiceRegistration;
 import java.net.InetAddress;
@@ -15,7 +16,8 @@ record InstanceDescription(
         LockServiceProperties.Registration wanted,
         ApplicationIdentity identity,
         Environment environment,
-        InetUtils network) {
+        InetUtils network)
+        implements OwnInstance {
 
     /** Fails the startup if the service has no name. */
     InstanceDescription {
@@ -25,6 +27,11 @@ record InstanceDescription(
     private static String service(LockServiceProperties.Registration wanted, ApplicationIdentity identity) {
         String service = wanted.service();
         return service == null ? identity.service() : service;
+    }
+
+    @Override
+    public LockOption advertise(String tag) {
+        return LockOption.advertise(service(wanted, identity), identity.instance(), tag);
     }
 
     /** The registration of an application whose web server listens on {@code listening}. */

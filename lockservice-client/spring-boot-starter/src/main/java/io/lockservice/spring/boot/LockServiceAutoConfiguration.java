@@ -136,8 +136,15 @@ class LockServiceAutoConfiguration {
 
     @Bean
     LeaderBeans lockServiceLeaderBeans(
-            ConfigurableApplicationContext context, ApplicationIdentity identity, RunningTasks tasks) {
-        return new LeaderBeans(context, identity::locks, tasks.timeout());
+            ConfigurableApplicationContext context,
+            ApplicationIdentity identity,
+            RunningTasks tasks,
+            ObjectProvider<OwnInstance> instance) {
+        return new LeaderBeans(
+                context,
+                identity::locks,
+                tag -> instance.stream().findFirst().map(own -> own.advertise(tag)),
+                tasks.timeout());
     }
 
     @Bean

@@ -8,6 +8,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Keeps each lock until the transaction in which it was acquired has completed, if the application has Spring's transactions. */
@@ -26,6 +27,9 @@ class LockServiceTransactionAutoConfiguration {
                 }
                 if (bean instanceof LockService service) {
                     ServiceParts.of(service).ifPresent(parts -> join(parts.client()));
+                }
+                if (bean instanceof AbstractPlatformTransactionManager manager) {
+                    CommitCheck.addTo(manager);
                 }
                 return bean;
             }

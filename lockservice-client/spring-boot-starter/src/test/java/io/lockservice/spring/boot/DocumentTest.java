@@ -20,7 +20,7 @@ class DocumentTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"leaders/Importer", "leaders/Cleaner", "accounts/Deposits"})
+    @ValueSource(strings = {"leaders/Importer", "leaders/Cleaner", "accounts/Deposits", "reports/Reports"})
     void theBeansAreThoseThatAreTested(String name) throws IOException {
         String source = Files.readString(Path.of("src/test/java/com/example", name + ".java"));
         assertTrue(Files.readString(PAGE).contains(source.substring(source.indexOf("\n@") + 1)));

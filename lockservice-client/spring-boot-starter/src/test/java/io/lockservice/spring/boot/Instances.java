@@ -42,6 +42,7 @@ final class Instances implements AutoCloseable {
     @ImportAutoConfiguration({
         LockServiceAutoConfiguration.class,
         LockServiceIntegrationAutoConfiguration.class,
+        LockServiceMethodsAutoConfiguration.class,
         LockServiceShedLockAutoConfiguration.class,
         LockServiceTransactionAutoConfiguration.class
     })

@@ -22,6 +22,7 @@ import io.lockservice.client.service.LockServices;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.client.vertx.ElectedVerticle;
+import io.lockservice.spring.boot.election.LeaderBeans;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -75,11 +76,19 @@ class LeaderBeansTest {
     private Instances instances;
     private LockService observer;
 
-    @Leads(value = "${role:dispatcher}", stopTimeout = "${stop:}", maxHold = "${max:}")
+    @Leads(value = "${role:dispatcher}", stopTimeout = "${stop:}", maxHold = "${max:}", tag = "${tag:}")
     record Dispatcher(LeaderWork<?> work) implements LeaderWork<Exception> {
         @Override
         public void lead(Hold hold) throws Exception {
             work.lead(hold);
+        }
+    }
+
+    @Leads(value = "mailer", tag = "leader")
+    static final class Tagged implements LeaderWork<RuntimeException> {
+        @Override
+        public void lead(Hold hold) throws InterruptedException {
+            hold.waitLost();
         }
     }
 
@@ -396,6 +405,17 @@ class LeaderBeansTest {
         assertFails("its own application", leader(Hold::waitLost), Instances.ROLE);
         assertFails("the name of a node", leader(Hold::waitLost), "role=/leader");
         assertFails("must be a duration", leader(Hold::waitLost), "stop=soon");
+        assertFails(
+                "its own tag", leader(Hold::waitLost).andThen(context -> context.register(Tagged.class)), "tag=leader");
+    }
+
+    @Test
+    void aTagWithoutARegistrationCausesAWarning() {
+        try (Warnings warnings = new Warnings(LeaderBeans.class)) {
+            instances.start("a", leader(Hold::waitLost), "tag=leader");
+            instances.awaitCandidates(1);
+            assertTrue(warnings.text().contains("the tag of the bean dispatcher has no effect"), warnings.text());
+        }
     }
 
     private void assertFails(String words, Consumer<AnnotationConfigApplicationContext> beans, String... properties) {

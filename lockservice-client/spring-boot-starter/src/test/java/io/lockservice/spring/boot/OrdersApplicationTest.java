@@ -1,12 +1,15 @@
 package io.lockservice.spring.boot;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.example.orders.OrdersApplication;
+import com.example.reports.ShedLockJob;
 import io.lockservice.LeadershipEvent;
+import io.lockservice.LockService;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Session;
 import io.lockservice.client.observe.ClientObserver;
@@ -39,10 +42,10 @@ import org.springframework.context.support.GenericApplicationContext;
 class OrdersApplicationTest {
     private final HttpClient http = HttpClient.newHttpClient();
     private final BlockingQueue<ConfigurableApplicationContext> leaders = new LinkedBlockingQueue<>();
-    private final CountDownLatch reported = new CountDownLatch(1);
+    private final CountDownLatch cleaned = new CountDownLatch(1);
 
     private ConfigurableApplicationContext start(LockServiceCell cell) {
-        return new SpringApplicationBuilder(OrdersApplication.class)
+        return new SpringApplicationBuilder(OrdersApplication.class, ShedLockJob.class)
                 .initializers((ApplicationContextInitializer<GenericApplicationContext>) this::watch)
                 .run(
                         "--server.port=0",
@@ -68,8 +71,8 @@ class OrdersApplicationTest {
                 () -> () -> context.getBean(LockServiceClient.class).observers().add(new ClientObserver() {
                     @Override
                     public void operation(String method, String path, Outcome outcome, int retries, long nanos) {
-                        if (path.equals("/v1/locks/ls/local/orders/shedlock/report") && outcome == Outcome.DONE) {
-                            reported.countDown();
+                        if (path.equals("/v1/locks/ls/local/orders/shedlock/cleanup") && outcome == Outcome.DONE) {
+                            cleaned.countDown();
                         }
                     }
                 }));
@@ -93,7 +96,10 @@ class OrdersApplicationTest {
     void twoInstancesShareTheirWork(LockServiceCell cell) throws Exception {
         ConfigurableApplicationContext first = start(cell);
         ConfigurableApplicationContext second = start(cell);
-        assertTrue(reported.await(60, TimeUnit.SECONDS), "@SchedulerLock");
+        assertTrue(cleaned.await(60, TimeUnit.SECONDS), "@SchedulerLock");
+        LockService service = first.getBean(LockService.class);
+        until("@Once", () -> service.read("/ls/local/orders/jobs/report").isPresent());
+        assertTrue(first.containsBean("taskScheduler"), "Spring Boot still configures its scheduler");
         ConfigurableApplicationContext leader = nextLeader();
         ConfigurableApplicationContext other = leader.equals(first) ? second : first;
 

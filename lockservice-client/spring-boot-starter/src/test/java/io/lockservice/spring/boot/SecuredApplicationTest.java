@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.example.orders.OrdersApplication;
+import com.example.reports.ShedLockJob;
 import io.lockservice.LockService;
 import io.lockservice.client.cli.Main;
 import io.lockservice.local.LocalCell;
@@ -67,7 +68,7 @@ class SecuredApplicationTest {
     }
 
     private ConfigurableApplicationContext start(String name, String profiles) {
-        return new SpringApplicationBuilder(OrdersApplication.class)
+        return new SpringApplicationBuilder(OrdersApplication.class, ShedLockJob.class)
                 .run(
                         "--server.port=0",
                         "--spring.application.name=" + name,
@@ -117,9 +118,10 @@ class SecuredApplicationTest {
                 assertThat(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start))
                         .isLessThan(40);
 
-                for (String lock : List.of("locks/dispatcher", "locks/cleaner", "shedlock/report")) {
+                for (String lock : List.of("locks/dispatcher", "locks/cleaner", "shedlock/cleanup")) {
                     until(lock + " is held", () -> isHeld("orders/" + lock));
                 }
+                until("the job runs", () -> output.getAll().contains("only this instance writes the report now"));
                 Lock lock = orders.getBean(LockRegistry.class).obtain("import");
                 assertTrue(lock.tryLock(1, TimeUnit.MINUTES));
                 lock.unlock();

@@ -18,7 +18,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 
-/** The manual's lock inside a {@code Transactional} method. */
+/** The manual's method with {@code Locked} and {@code Transactional}. */
 @Tag("long")
 @LockServiceTest(replicas = 1)
 class TransactionsTest {
@@ -26,7 +26,7 @@ class TransactionsTest {
     static final class Transactions {}
 
     @Test
-    void aLockInsideTheTransactionLosesNoUpdate(LockServiceCell cell) throws Exception {
+    void concurrentDepositsLoseNoUpdate(LockServiceCell cell) throws Exception {
         DriverManagerDataSource source = new DriverManagerDataSource("jdbc:h2:mem:deposits;DB_CLOSE_DELAY=-1");
         JdbcTemplate database = new JdbcTemplate(source);
         database.execute("create table accounts (id varchar primary key, cents bigint, token bigint)");

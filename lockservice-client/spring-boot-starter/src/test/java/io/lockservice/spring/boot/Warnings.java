@@ -12,8 +12,15 @@ import java.util.logging.SimpleFormatter;
 final class Warnings extends Handler implements AutoCloseable {
     private final List<String> all = new CopyOnWriteArrayList<>();
     private final Logger log;
+    private final Level level;
 
     Warnings(Class<?> source) {
+        this(source, Level.WARNING);
+    }
+
+    /** Collects the entries of another level. */
+    Warnings(Class<?> source, Level level) {
+        this.level = level;
         log = Logger.getLogger(source.getName());
         log.addHandler(this);
     }
@@ -24,7 +31,7 @@ final class Warnings extends Handler implements AutoCloseable {
 
     @Override
     public void publish(LogRecord entry) {
-        if (entry.getLevel().equals(Level.WARNING)) {
+        if (entry.getLevel().equals(level)) {
             all.add(new SimpleFormatter().format(entry));
         }
     }

@@ -46,8 +46,7 @@ class HostsIT {
     private static final String INTEGRATION = "<dependency><groupId>org.springframework.boot</groupId>"
             + "<artifactId>spring-boot-starter-integration</artifactId></dependency>";
     private static final String LEADS = "(this instance leads: (?!importer|mailer))";
-    private static final String IMPORTER =
-            "lockservice-client/spring-boot-starter/src/test/java/com/example/leaders/Importer.java";
+    private static final Path BEANS = ROOT.resolve("lockservice-client/spring-boot-starter/src/test/java/com/example");
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -136,9 +135,11 @@ class HostsIT {
                     application.resolve("src/main/java/com/example/orders/" + file),
                     block(page(), file + "`:\n\n```java"));
         }
-        write(
-                application.resolve("src/main/java/com/example/orders/Importer.java"),
-                Files.readString(ROOT.resolve(IMPORTER)).replace("example.leaders", "example.orders"));
+        for (Path bean : List.of(Path.of("leaders/Importer.java"), Path.of("reports/ShedLockJob.java"))) {
+            write(
+                    application.resolve("src/main/java/com/example/orders/" + bean.getFileName()),
+                    Files.readString(BEANS.resolve(bean)).replace("example." + bean.getParent(), "example.orders"));
+        }
         write(
                 application.resolve("src/main/resources/application.yml"),
                 block(page(), "```yaml") + (hasRole(name) ? "lockservice.leader.roles: mailer\n" : ""));
@@ -191,6 +192,7 @@ class HostsIT {
     private void assertSpringWorks(RunningProgram application, String name) throws Exception {
         String port = application.await("^set in the cell: Tomcat started on port (\\d+)");
         awaitOnce(application, "(only this instance writes the report now)");
+        awaitOnce(application, "(cleans under the lock of ShedLock)");
         awaitOnce(application, "(I hold the lock, with token)");
         awaitOnce(application, LEADS);
         awaitOnce(application, "(this instance leads: importer)");

@@ -4,19 +4,21 @@ import io.lockservice.LeaderWork;
 import io.lockservice.Leads;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
-import io.lockservice.client.internal.lock.EscapedName;
-import io.lockservice.client.protocol.Checked;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.service.ServiceParts;
+import io.lockservice.spring.boot.methods.Attributes;
 import io.lockservice.spring.boot.shutdown.OwnBeans;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -35,8 +37,11 @@ public final class LeaderBeans
                 SmartInitializingSingleton,
                 ApplicationListener<ContextClosedEvent>,
                 Ordered {
+    private static final System.Logger LOG = PlainLog.of(LeaderBeans.class);
+
     private final ConfigurableApplicationContext application;
     private final Supplier<String> directory;
+    private final Function<String, Optional<LockOption>> advertise;
     private final Duration timeout;
 
     /** By the name of the lock. */
@@ -47,56 +52,63 @@ public final class LeaderBeans
     private boolean isRefreshed;
     private boolean isRunning;
 
-    /** The locks of roles are in {@code directory}. A stop waits up to {@code timeout} for the work. */
-    public LeaderBeans(ConfigurableApplicationContext application, Supplier<String> directory, Duration timeout) {
+    /**
+     * The locks of roles are in {@code directory}. A stop waits up to {@code timeout} for the work. {@code advertise} returns the option
+     * that gives the application's instance a tag, or an empty result if the application does not register an instance.
+     */
+    public LeaderBeans(
+            ConfigurableApplicationContext application,
+            Supplier<String> directory,
+            Function<String, Optional<LockOption>> advertise,
+            Duration timeout) {
         this.application = application;
         this.directory = directory;
+        this.advertise = advertise;
         this.timeout = timeout;
     }
 
     @Override
     public void afterSingletonsInstantiated() {
+        Set<String> tags = new HashSet<>();
         for (String bean : application.getBeanNamesForType(Object.class, true, false)) {
             Leads leads = application.findAnnotationOnBean(bean, Leads.class, false);
             if (leads != null) {
-                Duration stopTimeout = duration(bean, "stopTimeout", leads.stopTimeout());
-                Duration maxHold = duration(bean, "maxHold", leads.maxHold());
-                add(
-                        bean,
-                        resolve(leads.value()),
-                        stopTimeout == null ? Duration.ZERO : stopTimeout,
-                        maxHold == null ? List.of() : List.of(LockOption.maxHold(maxHold)));
+                Attributes attributes = new Attributes(application.getEnvironment(), "the bean " + bean);
+                List<LockOption> options = new ArrayList<>();
+                attributes.maxHold(leads.maxHold()).ifPresent(options::add);
+                String tag = attributes.text(leads.tag()).strip();
+                if (!tag.isEmpty()) {
+                    if (!tags.add(tag)) {
+                        throw attributes.misuse(
+                                "has the tag " + tag + " of another bean with @Leads; give each role its own tag");
+                    }
+                    advertise
+                            .apply(tag)
+                            .ifPresentOrElse(
+                                    options::add,
+                                    () -> LOG.log(
+                                            System.Logger.Level.WARNING,
+                                            "the tag of " + attributes.owner()
+                                                    + " has no effect, because the starter does not register this"
+                                                    + " application. Registration needs a web server, and Spring Cloud with discovery"));
+                }
+                add(bean, leads, attributes, options);
             }
         }
     }
 
-    private String resolve(String text) {
-        return application.getEnvironment().resolveRequiredPlaceholders(text);
-    }
-
-    /** Returns null if the attribute is not set. */
-    private @Nullable Duration duration(String bean, String attribute, String value) {
-        String text = resolve(value).strip();
-        try {
-            return text.isEmpty() ? null : Checked.wait(DurationStyle.detectAndParse(text));
-        } catch (IllegalArgumentException invalid) {
-            throw new IllegalStateException(
-                    "the " + attribute + " of the bean " + bean + " must be a duration such as 60s, not " + text,
-                    invalid);
-        }
-    }
-
-    private void add(String bean, String role, Duration stopTimeout, List<LockOption> options) {
+    private void add(String bean, Leads leads, Attributes attributes, List<LockOption> options) {
         if (!application.isSingleton(bean) || !(application.getBean(bean) instanceof LeaderWork<?> work)) {
-            throw new IllegalStateException(
-                    "the bean " + bean + " has @Leads, so it must be a singleton that implements LeaderWork");
+            throw attributes.misuse("has @Leads, so it must be a singleton that implements LeaderWork."
+                    + " Move any settings that need @RefreshScope to another bean, and inject that bean");
         }
-        String lock = Checked.nodeName(
-                "the election of the bean " + bean,
-                role.startsWith("/") ? role : EscapedName.in(directory.get(), role));
+        String role = attributes.text(leads.value());
+        String lock = attributes.nodeName(leads.value(), directory);
+        Duration stopTimeout =
+                attributes.duration("stopTimeout", leads.stopTimeout()).orElse(Duration.ZERO);
         if (application.getBeanProvider(Contender.class).stream()
                 .anyMatch(each -> each.locks().contains(lock))) {
-            throw new IllegalStateException("the bean " + bean + " would compete with its own application for " + role
+            throw attributes.misuse("would compete with its own application for " + role
                     + "; give a role to one bean with @Leads, and leave it out of lockservice.leader.roles");
         }
         LockService service = application.getBean(LockService.class);
