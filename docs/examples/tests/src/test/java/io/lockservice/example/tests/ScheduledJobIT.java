@@ -1,77 +1,60 @@
 package io.lockservice.example.tests;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
-import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.process.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ScheduledJobIT extends ExampleFixture {
-    private static final String WROTE = "wrote the report at (.*)";
+    private static final String WROTE = "wrote the report of tick (\\d+)";
+
+    private static List<Long> ticks(RunningProgram... hosts) {
+        return Stream.of(hosts)
+                .flatMap(each -> each.all(WROTE).stream())
+                .map(Long::valueOf)
+                .toList();
+    }
 
     @Test
-    void oneOfTwoHostsRunsTheJobEachTime() throws Exception {
+    void oneOfTwoHostsRunsEachTick() throws Exception {
         RunningProgram a = example("scheduled-job");
         RunningProgram b = example("scheduled-job");
         a.await("waiting");
         b.await("waiting");
-        awaitRuns(1);
+        until("a tick has run", () -> !ticks(a, b).isEmpty());
         cell.killLeader();
-        awaitRuns(2);
+        int before = ticks(a, b).size();
+        until("a tick has run after the failover", () -> ticks(a, b).size() > before);
         a.signal("TERM");
+        a.exitStatus();
         b.fromNow().await(WROTE);
 
-        List<Instant> runs = Stream.concat(a.all(WROTE).stream(), b.all(WROTE).stream())
-                .map(Instant::parse)
-                .sorted()
-                .toList();
-        assertTrue(runs.size() >= 3, runs.toString());
-        for (int i = 1; i < runs.size(); i++) {
-            // The lock lasts 8 s from the request for it, and the request may be slow.
-            assertTrue(Duration.between(runs.get(i - 1), runs.get(i)).toMillis() > 2_000, runs.toString());
-        }
-    }
-
-    /** Which host wins is open, so this waits for the events of the lock. */
-    private void awaitRuns(int count) {
-        LockServiceClient client = cell.client();
-        String since = "";
-        for (int runs = 0; runs < count; ) {
-            Operation poll = Operation.get("/v1/events?name=/ls/local/examples&recursive=true&waitMs=20000" + since);
-            JsonNode answer =
-                    LockServiceCell.await(client.execute(poll.waiting(20_000))).json();
-            runs += Collections.frequency(answer.findValuesAsText("type"), "lock-acquired");
-            since = "&since=" + answer.path("revision");
-        }
+        List<Long> ticks = ticks(a, b);
+        assertEquals(ticks.stream().distinct().toList(), ticks);
+        assertTrue(ticks.stream().allMatch(tick -> tick % 5 == 0), ticks.toString());
     }
 
     @Test
-    void lockctlRunsTheScriptOnOneHostAtATime() throws Exception {
-        String wrote = "wrote the report with token (\\d+)";
-        RunningProgram a = elect();
-        long first = a.awaitNumber(wrote);
-        RunningProgram b = elect();
-        cell.killLeader();
-        cell.leader();
-        assertEquals(first, a.fromNow().awaitNumber(wrote));
-        assertEquals(List.of(), b.all(wrote));
-        a.signal("TERM");
-        assertTrue(b.awaitNumber(wrote) > first);
+    void lockctlRunsTheScriptOnceForEachTick() throws Exception {
+        RunningProgram a = once();
+        RunningProgram b = once();
+        for (RunningProgram each : List.of(a, b)) {
+            assertEquals(0, each.exitStatus());
+            each.awaitEndOfOutput();
+        }
+        // The two calls have different ticks only if the period ends between them.
+        assertEquals(ticks(a, b).stream().distinct().toList(), ticks(a, b));
+        assertTrue(ticks(a, b).getFirst() % 86_400 == 0, ticks(a, b).toString());
     }
 
-    private RunningProgram elect() throws IOException {
+    private RunningProgram once() throws IOException {
         Path lockctl = Path.of("../../../lockservice-client/target/lockctl.jar");
-        return jar(lockctl, "elect", "/ls/local/examples/report", "--", "../scheduled-job/report.sh");
+        return jar(lockctl, "once", "/ls/local/examples/report", "--every", "24h", "--", "../scheduled-job/report.sh");
     }
 }
