@@ -30,7 +30,7 @@ const Run = ({run}) => (run ? html`<${When} time=${run.startedAt} />
     <div class="quiet">on ${run.host}${run.durationMs !== null && `, in ${duration(run.durationMs)}`}</div>
     ${run.message && html`<div>${run.message}</div>`}` : '–');
 
-const runColumn = (title, field) => [title, job => html`<${Run} run=${job[field]} />`, 'note',
+const runColumn = (title, field) => [title, job => html`<${Run} run=${job[field]} />`, 'text',
     job => job[field] && Date.parse(job[field].startedAt)];
 
 const Delete = ({job}) => html`

@@ -113,6 +113,7 @@ class ConsoleTest {
         browser.type("Name, status, host or failure", " No Disk ");
         browser.awaitRows("/ls/test/cron/invoices 7 failed");
         browser.button("Delete");
+        browser.type("Reason", "retired");
         browser.dialogButton("Delete");
         browser.await("No job has that in its name");
         calls.send("DELETE", "/v1/nodes/ls/local/cron?recursive=true", "");

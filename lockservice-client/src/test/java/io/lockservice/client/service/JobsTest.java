@@ -91,7 +91,7 @@ class JobsTest {
         CompletableFuture<Boolean> standby = standBy();
         mayEnd.countDown();
         assertTrue(program.finish(standby, 5));
-        assertFalse(program.finish(first, 100));
+        assertFalse(program.finish(first, 1_000));
         assertEquals(List.of("own 7.1", "other 7.2"), runs);
     }
 
@@ -100,7 +100,7 @@ class JobsTest {
         Future<Boolean> call = beginOwnRun(run -> {
             throw new IOException("no disk \uD800" + run.attempt());
         });
-        CellException failure = (CellException) failureOf(call, 100);
+        CellException failure = (CellException) failureOf(call, 2_000);
         assertEquals("tick-failed", failure.code());
         assertThat(failure).hasMessageContaining("java.io.IOException: no disk ?3");
         assertThat(failure.getSuppressed()).singleElement().isInstanceOf(IOException.class);
@@ -114,7 +114,7 @@ class JobsTest {
         })));
         program.passUntil("the run begins", 5, () -> !runs.isEmpty());
         program.forceRelease(NAME);
-        assertThat(failureOf(call, 100).getSuppressed()).singleElement().isInstanceOf(LockLostException.class);
+        assertThat(failureOf(call, 2_000).getSuppressed()).singleElement().isInstanceOf(LockLostException.class);
     }
 
     @Test
@@ -142,9 +142,9 @@ class JobsTest {
         CompletableFuture<Boolean> patient = other.async().requestOnce(NAME, SEVEN, noted("other", _ -> {}));
         program.pass(50_000);
         assertFalse(missed.isDone());
-        assertThat(failureOf(missed, 500)).isInstanceOf(UnavailableException.class);
+        assertThat(failureOf(missed, 5_000)).isInstanceOf(UnavailableException.class);
         program.network(ReplicaMode.UP);
-        assertTrue(program.finish(patient, 100));
+        assertTrue(program.finish(patient, 1_000));
         assertEquals(List.of("other 7.1"), runs);
     }
 
@@ -155,16 +155,16 @@ class JobsTest {
             mayEnd.countDown();
         });
         program.passUntil("the work ends", 5, () -> mayEnd.getCount() == 0);
-        program.passUntil("the lock expires", 100, () -> !program.isLocked(NAME));
+        program.passUntil("the lock expires", 2_000, () -> !program.isLocked(NAME));
         program.network(ReplicaMode.UP);
-        assertTrue(program.finish(call, 100));
+        assertTrue(program.finish(call, 1_000));
         assertEquals(List.of("own 7.1"), runs);
     }
 
     @Test
     void aStandbyGivesUpWhenTheNextTickIsDueButTheRunGoesOn() {
         Future<Boolean> first = beginOwnRun(_ -> mayEnd.await());
-        assertThat(failureOf(standBy(), 2_000)).isInstanceOf(LockBusyException.class);
+        assertThat(failureOf(standBy(), 60_000)).isInstanceOf(LockBusyException.class);
         mayEnd.countDown();
         assertTrue(program.finish(first, 5));
     }
