@@ -1,9 +1,17 @@
 package io.lockservice.example.tests;
 
+import static io.lockservice.process.Waiting.until;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.Endpoint;
+import io.lockservice.LockService;
 import io.lockservice.process.RunningProgram;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -13,29 +21,43 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PrimaryIT extends ExampleFixture {
-    private static final String WROTE = "wrote an invoice with token (\\d+)";
+    private static final String LEADS = "is the primary, with token (\\d+)";
 
     @Test
-    void theDatabaseNeverTakesAnInvoiceOfAFormerPrimary() throws Exception {
+    void callersReachThePrimaryAndTheDatabaseRejectsAFormerOne() throws Exception {
         environment.put("DATABASE_PORT", "0");
         String url = example("primary", "database").await("is at (.*)");
         environment.put("DATABASE_URL", url);
-        RunningProgram a = example("primary", "a");
-        long first = a.awaitNumber(WROTE);
-        RunningProgram b = example("primary", "b");
-        b.await("is a candidate");
-        cell.killLeader();
-        a.kill();
-        assertTrue(b.awaitNumber(WROTE) > first);
-
-        try (Connection database = DriverManager.getConnection(url);
+        try (LockService caller = LockService.connect(cell.urls());
+                Connection database = DriverManager.getConnection(url);
                 Statement sql = database.createStatement()) {
+            RunningProgram a = example("primary", "a");
+            long first = a.awaitNumber(LEADS);
+            RunningProgram b = example("primary", "b");
+            until("both are registered", () -> caller.resolve("billing").size() == 2);
+            assertEquals(201, post(caller.resolve("billing", "leader").getFirst()));
+            assertEquals(503, post(caller.resolve("billing").getLast()));
+
+            cell.killLeader();
+            a.kill();
+            long second = b.awaitNumber(LEADS);
+            assertTrue(second > first);
+            Endpoint primary = caller.resolve("billing", "leader").getFirst();
+            assertEquals(201, post(primary));
+
             // This is what a primary finds if it was paused after its own check, and another one has written since.
-            sql.execute("UPDATE fence SET token = 1000000");
-            List<Long> before = tokens(sql);
-            b.await("no longer the primary");
-            b.await("the database refused token");
-            assertEquals(before.stream().sorted().toList(), tokens(sql));
+            sql.execute("UPDATE fence SET token = token + 1");
+            assertEquals(503, post(primary));
+            assertEquals(List.of(first, second), tokens(sql));
+        }
+    }
+
+    private static int post(Endpoint instance) throws Exception {
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + instance.hostAndPort() + "/invoices"))
+                    .POST(BodyPublishers.noBody())
+                    .build();
+            return http.send(request, BodyHandlers.discarding()).statusCode();
         }
     }
 
