@@ -228,7 +228,8 @@ final class Calls {
             hasResult = true;
             pending = null;
             lifecycle.forget(this);
-            if (NestedHold.acquiredFor(value) instanceof ClientHold hold && isClosing()) {
+            ClientHold hold = NestedHold.acquiredFor(value);
+            if (hold != null && isClosing()) {
                 hold.stop(null);
             }
             boolean isEndedByClose = !lifecycle.phase().allows(use) && failure instanceof CancellationException;
