@@ -30,8 +30,8 @@ func (w *watchedContext) mayHaveCutShort() bool {
 	return w.isSeen.Load() && w.Context.Err() != nil
 }
 
-// OverdueCallbacks returns how many callbacks of [Client.WithLock] and [Client.Elect] are still running a timeout after
-// a stop request or a loss. Export this number as a gauge.
+// OverdueCallbacks returns how many callbacks of [Client.WithLock], [Client.Elect] and [Client.Once] are still running
+// a timeout after a stop request or a loss. Export this number as a gauge.
 func (c *Client) OverdueCallbacks() int {
 	return int(c.overdue.Load())
 }

@@ -66,7 +66,7 @@ func (c *Client) Do(ctx context.Context, r Request) (*Response, error) {
 // Close releases all locks, and stops all candidacies, registrations and watches. It waits up to the timeout for this
 // to complete.
 //
-// A callback of WithLock or Elect is notified in the same way as for a lost lock. It keeps its lock, and can read and
+// A callback that runs under a lock is notified in the same way as for a lost lock. It keeps its lock, and can read and
 // write with another context, until it returns. With [Lock.StepContext] it can also acquire additional locks, for half
 // the timeout. It must not wait for Close. Close does not wait for code that uses a lock from Lock or TryLock, so stop
 // that code first.

@@ -12,9 +12,12 @@ const (
 	longestPause       = 30 * time.Second
 	// After a leadership of this length, the pauses start short again.
 	steady = 10 * time.Second
-	// The cell never gets this field of the options.
-	retryField = "retryOnError"
 )
+
+// These fields of the options are only for Elect, and the cell never gets them. Each has the name of its option.
+const retryField, advertiseField, tagField = "RetryOnError", "Advertise", "LeaderTag"
+
+var electionFields = []string{retryField, advertiseField, tagField}
 
 // RetryOnError keeps a candidate in the election if its callback fails: the candidate logs the error, gives up
 // leadership, backs off and rejoins the queue. Only [Client.Elect] accepts this option.
@@ -34,7 +37,13 @@ func (c *Client) Elect(
 ) error {
 	fields := fieldsOf(options)
 	retries := fields[retryField] != nil
-	delete(fields, retryField)
+	lead, err := c.advertising(fields, lead)
+	if err != nil {
+		return err
+	}
+	for _, each := range electionFields {
+		delete(fields, each)
+	}
 	wanted, cancel := either(ctx, c.ctx)
 	defer cancel()
 	for nextPause := firstCampaignPause; ; {
@@ -56,7 +65,7 @@ func (c *Client) Elect(
 			return err
 		case c.cell.isTemporary(err):
 			pause = firstCampaignPause
-		case retries:
+		case retries && !errors.As(err, &unadvertised{}):
 			pause, nextPause = nextPause, shorter(2*nextPause, longestPause)
 		default:
 			return err

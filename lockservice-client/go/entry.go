@@ -47,10 +47,14 @@ type entry struct {
 	key     string
 }
 
+func instancePath(service, id string) string {
+	return "/v1/services/" + escape(service) + "/" + escape(id)
+}
+
 func newEntry(c *Client, service string, fields entryFields) (*entry, error) {
 	// With the same session name, a restarted program may replace its entry at once.
 	e := &entry{client: c, name: service + "/" + fields.ID, wanted: fields.status}
-	e.path = "/v1/services/" + escape(service) + "/" + escape(fields.ID)
+	e.path = instancePath(service, fields.ID)
 	fields.ID = ""
 	// Bad input must fail here, and not in the background. The copy also shares nothing with the program.
 	text, err := json.Marshal(fields)

@@ -37,6 +37,10 @@ var (
 	ErrVersionMismatch = &Error{Code: "generation-mismatch", Detail: "the file has a different version"}
 	// ErrSessionExpired means that a session has expired or was closed.
 	ErrSessionExpired = &Error{Code: "session-expired", Detail: "the session is lost or closed"}
+	// ErrTickFailed means that all attempts to complete a tick of a job have failed.
+	ErrTickFailed = &Error{Code: "tick-failed", Detail: "all attempts of the tick have failed"}
+	// ErrTickSuperseded means that a later tick of the job has begun.
+	ErrTickSuperseded = &Error{Code: "tick-superseded", Detail: "a later tick has begun"}
 	// ErrClosed means that the application has closed the client.
 	ErrClosed = &Error{Code: "closed", Detail: "this client is closed"}
 
@@ -45,6 +49,8 @@ var (
 	errNodeExists       = &Error{Code: "node-exists"}
 	errSequencerInvalid = &Error{Code: "sequencer-invalid"}
 	errNotEmpty         = &Error{Code: "not-empty"}
+	errNotHeld          = &Error{Code: "not-held"}
+	errNoRoute          = &Error{Code: "not-found"}
 )
 
 func (e *Error) Error() string {
@@ -92,6 +98,11 @@ func advised(err error, kind *Error, advice string) error {
 	}
 	fitted.Detail += "; " + advice
 	return &fitted
+}
+
+// advisedToUpgrade explains the response of a replica that does not have the requested route.
+func advisedToUpgrade(err error, purpose string) error {
+	return advised(err, errNoRoute, "the cell may be too old to "+purpose+", so upgrade all its replicas")
 }
 
 // withoutEffect is for a write whose session is closed after a failure, which undoes the write.

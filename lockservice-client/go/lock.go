@@ -17,7 +17,7 @@ type Lock struct {
 	Sequencer string
 
 	session *Session
-	// callback is the context that WithLock or Elect passed to the callback.
+	// callback is the context that WithLock, Elect or Once passed to the callback.
 	callback *watchedContext
 	// told and step are the contexts of the session.
 	told, step watchedContext
@@ -106,15 +106,20 @@ func (c *Client) WithLock(
 		defer lock.session.Close(context.Background())
 		mayBeUnfinished, err = lock.run(ctx, work)
 	}()
+	return lock.outcome(ctx, mayBeUnfinished, err)
+}
+
+// outcome takes the results of run, and returns why the work does not count as complete, if it does not.
+func (l *Lock) outcome(ctx context.Context, mayBeUnfinished bool, err error) error {
 	switch {
-	case lock.loss() != "":
-		return lock.lost(err)
+	case l.loss() != "":
+		return l.lost(err)
 	case err != nil || !mayBeUnfinished:
 		return err
 	case ctx.Err() != nil:
 		return ctx.Err()
 	}
-	detail := "the code under " + name + " was asked to stop because the client is closing, and may be unfinished"
+	detail := "the code under " + l.session.lockName + " was asked to stop because the client is closing, and may be unfinished"
 	return &Error{Code: ErrLockLost.Code, Detail: detail}
 }
 

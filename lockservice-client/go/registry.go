@@ -48,8 +48,9 @@ type report struct {
 
 // A Registration is an instance that the client keeps registered, with the last reported status.
 type Registration struct {
-	client *Client
-	entry  *entry
+	client   *Client
+	instance instanceName
+	entry    *entry
 	// wanted ends with the registration or the client.
 	wanted   context.Context
 	stop     context.CancelFunc
@@ -85,6 +86,7 @@ func (c *Client) RegisterWith(
 		return nil, err
 	}
 	r := &Registration{client: c, entry: e, reported: make(chan struct{}, 1), answered: make(chan struct{})}
+	r.instance = instanceName{service, instance.ID}
 	if err := r.start(ctx); err != nil {
 		e.abandon()
 		return nil, err

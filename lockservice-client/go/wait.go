@@ -35,18 +35,27 @@ type wait struct {
 	refusal *Error
 }
 
+func checkLockFields(fields map[string]any) error {
+	for _, option := range electionFields {
+		if fields[option] != nil {
+			return fmt.Errorf("lockservice: %s is only for Elect; leave it out for a lock", option)
+		}
+	}
+	if maxHold, isLimited := fields[maxHoldField].(time.Duration); isLimited && maxHold <= 0 {
+		return fmt.Errorf("lockservice: MaxHold must be more than 0, not %v", maxHold)
+	}
+	return nil
+}
+
 func (c *Client) acquire(ctx context.Context, name string, fields map[string]any, how patience) (*Lock, error) {
 	path, err := pathOf("locks", name)
 	if err != nil {
 		return nil, err
 	}
-	if fields[retryField] != nil {
-		return nil, errors.New("lockservice: RetryOnError is only for Elect; leave it out for a lock")
+	if err := checkLockFields(fields); err != nil {
+		return nil, err
 	}
-	maxHold, isLimited := fields[maxHoldField].(time.Duration)
-	if isLimited && maxHold <= 0 {
-		return nil, fmt.Errorf("lockservice: MaxHold must be more than 0, not %v", maxHold)
-	}
+	maxHold, _ := fields[maxHoldField].(time.Duration)
 	body := map[string]any{}
 	for field, value := range fields {
 		if field != maxHoldField {

@@ -6,6 +6,7 @@ const { changes } = require('./changes.js');
 const { Directory } = require('./directory.js');
 const { Candidacy } = require('./election.js');
 const { advised, hasCode } = require('./errors.js');
+const { Job } = require('./job.js');
 const { Registration } = require('./registry.js');
 const { Sessions } = require('./sessions.js');
 const { Settings } = require('./settings.js');
@@ -68,6 +69,11 @@ class Client {
     /** @type {Api.Client['elect']} */
     async elect(name, lead, options = {}) {
         await new Candidacy(this.#sessions, name, lead, options).run();
+    }
+
+    /** @type {Api.Client['once']} */
+    async once(name, work, options) {
+        return new Job(this.#sessions, name, work, options).run();
     }
 
     /** @type {Api.Client['overdueCallbacks']} */
@@ -187,6 +193,10 @@ class Client {
     /** @type {Api.Client['close']} */
     close() {
         return this.#sessions.close();
+    }
+
+    [Symbol.asyncDispose]() {
+        return this.close();
     }
 }
 

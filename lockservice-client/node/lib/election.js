@@ -3,6 +3,8 @@
 
 const { BRIEF_MS } = require('./cell.js');
 const { pause, stopwatch } = require('./clock.js');
+const { instancePath } = require('./entry.js');
+const { advisedToUpgrade } = require('./errors.js');
 const { acquire } = require('./wait.js');
 const { STEPPED_DOWN, Work } = require('./work.js');
 
@@ -11,6 +13,8 @@ const { STEPPED_DOWN, Work } = require('./work.js');
 
 const FIRST_PAUSE_MS = 500;
 const LONGEST_PAUSE_MS = 30_000;
+
+const LONGEST_TAG = 64;
 
 /** After a leadership of this length, the pauses start short again. */
 const STEADY_MS = 10_000;
@@ -21,9 +25,18 @@ class Candidacy {
     #lead;
     #options;
     #nextPauseMs = FIRST_PAUSE_MS;
+    /** Whether the request for the tag has failed in this term, so that the callback has not run. */
+    #isUnadvertised = false;
 
     /** @param {import('./sessions.js').Sessions} sessions @param {string} name @param {(lock: Lock) => unknown} lead @param {ElectionOptions} options */
     constructor(sessions, name, lead, options) {
+        const { advertise, tag } = options;
+        if ((advertise !== undefined || tag !== undefined) && !(advertise?.service && advertise.id)) {
+            throw new TypeError('give the instance to advertise as a registration, or as { service, id }');
+        }
+        if (tag !== undefined && !(typeof tag === 'string' && tag && [...tag].length <= LONGEST_TAG)) {
+            throw new TypeError(`a tag has 1 to ${LONGEST_TAG} characters; this is '${tag}'`);
+        }
         this.#sessions = sessions;
         this.#name = name;
         this.#lead = lead;
@@ -64,7 +77,7 @@ class Candidacy {
             if (!isLogged) log(`no longer leads ${this.#name}: ${why}`);
             isLogged = true;
         });
-        const [result] = await Promise.allSettled([Promise.resolve(lock).then(this.#lead)]);
+        const [result] = await Promise.allSettled([this.#advertise(lock).then(() => this.#lead.call(undefined, lock))]);
         if (elapsed() >= STEADY_MS) this.#nextPauseMs = FIRST_PAUSE_MS;
         const stillLeads = await this.#isConfirmed(lock, session);
         logEnd(session.loss || this.#whyEnded(result, session));
@@ -80,6 +93,18 @@ class Candidacy {
             log(`the former leader of ${this.#name} has failed: ${error}`);
         }
         return pauseMs;
+    }
+
+    /** @param {Lock} lock */
+    async #advertise({ sequencer, signal }) {
+        const { advertise, tag } = this.#options;
+        if (!advertise) return;
+        const request = { body: { tag }, headers: { 'lockservice-sequencer': sequencer }, signal };
+        this.#isUnadvertised = true;
+        await this.#sessions.cell
+            .request('PUT', `${instancePath(advertise.service, advertise.id)}/leader`, request)
+            .catch((error) => Promise.reject(advisedToUpgrade(error, 'advertise a leader')));
+        this.#isUnadvertised = false;
     }
 
     /** Asks the cell, because the work can learn of a loss first. Without an answer, the lease decides. @param {Lock} lock @param {Session} session */
@@ -101,7 +126,7 @@ class Candidacy {
     /** Throws an error that is final. @param {unknown} error */
     #pauseAfter(error) {
         if (this.#sessions.cell.isTemporary(error)) return FIRST_PAUSE_MS;
-        if (!this.#options.retryOnError) throw error;
+        if (!this.#options.retryOnError || this.#isUnadvertised) throw error;
         const pauseMs = this.#nextPauseMs;
         this.#nextPauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
         return pauseMs;

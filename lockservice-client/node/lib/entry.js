@@ -12,14 +12,17 @@ const { LockServiceError, OutcomeUnknownError, hasCode } = require('./errors.js'
 
 const LONGEST_REASON = 256;
 
+/** @param {string} service @param {string} id */
+const instancePath = (service, id) => `/v1/services/${encodeURIComponent(service)}/${encodeURIComponent(id)}`;
+
+/** Shortens any text to a reason that the cell accepts. @param {unknown} reason */
+const fitted = (reason) => [...String(reason)].slice(0, LONGEST_REASON).join('').toWellFormed();
+
 /**
  * Makes any reason fit. If the cell refused the report of a failure, the instance would keep getting traffic.
  * @param {string} status @param {string} reason @returns {Status}
  */
-function statusOf(status, reason = '') {
-    // A Buffer replaces half a surrogate pair.
-    return { status, reason: Buffer.from([...String(reason)].slice(0, LONGEST_REASON).join('')).toString() };
-}
+const statusOf = (status, reason = '') => ({ status, reason: fitted(reason) });
 
 /** Sends one request at a time, so that an old status cannot overwrite a newer one. */
 class Entry {
@@ -47,7 +50,7 @@ class Entry {
         this.#sessions = sessions;
         // With the same session name, a restarted program may replace its entry at once.
         this.name = `${service}/${id}`;
-        this.#path = `/v1/services/${encodeURIComponent(service)}/${encodeURIComponent(id)}`;
+        this.#path = instancePath(service, id);
         this.#fields = fields;
         this.#atExit = atExit;
         /** @type {Status} */
@@ -117,4 +120,6 @@ class Entry {
 }
 
 exports.Entry = Entry;
+exports.fitted = fitted;
+exports.instancePath = instancePath;
 exports.statusOf = statusOf;

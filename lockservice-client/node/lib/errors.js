@@ -43,9 +43,14 @@ function advised(error, code, advice) {
     return new LockServiceError(code, `${String(problem.detail).replace(/; [^;]*$/, '')}; ${advice}`, { problem });
 }
 
+/** Explains the response of a replica that does not have the requested route. @param {unknown} error @param {string} purpose */
+const advisedToUpgrade = (error, purpose) =>
+    advised(error, 'not-found', `the cell may be too old to ${purpose}, so upgrade all its replicas`);
+
 exports.LockServiceError = LockServiceError;
 exports.OutcomeUnknownError = OutcomeUnknownError;
 exports.advised = advised;
+exports.advisedToUpgrade = advisedToUpgrade;
 exports.closed = closed;
 exports.hasCode = hasCode;
 exports.unavailable = unavailable;

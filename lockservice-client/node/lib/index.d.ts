@@ -1,4 +1,5 @@
 /// <reference types="node" />
+/// <reference lib="esnext.disposable" />
 import type { IncomingHttpHeaders } from 'node:http';
 
 /** The options up to `tokenFile` default to the environment variables that lockctl reads, such as LOCKSERVICE_CELL. */
@@ -68,6 +69,44 @@ export interface ElectionOptions extends Abortable {
      * the queue.
      */
     retryOnError?: boolean | undefined;
+    /**
+     * Only for `elect`: a registration, or the service and id of any instance. That instance has the tag `leader` for
+     * exactly as long as this candidate holds the lock. If the cell rejects the tag, the candidacy terminates with that
+     * error, even with `retryOnError`.
+     */
+    advertise?: Pick<Registration, 'service' | 'id'> | undefined;
+    /** Only with `advertise`: the tag to use instead of `leader`. */
+    tag?: string | undefined;
+}
+
+/** Set `everyMs` or `tick`. */
+export interface JobOptions extends Pick<ElectionOptions, 'signal' | 'note' | 'lockDelayMs' | 'maxHoldMs'> {
+    /**
+     * The period of the schedule, at least 1,000. The cell derives the tick from it and from the time of the call. With
+     * `tick`, it only says when the next tick is due.
+     */
+    everyMs?: number | undefined;
+    /** The number of the tick, which must be larger for each later tick. */
+    tick?: number | undefined;
+    /** How many runs of this tick may begin on all hosts together; by default 3. */
+    maxAttempts?: number | undefined;
+    /** The job is overdue this long after its last success; by default after 1.5 periods. */
+    overdueMs?: number | undefined;
+    /**
+     * How long the call waits for other hosts and through outages, before it rejects with `lock-held` or `unavailable`.
+     * The default is `everyMs`, or else no limit. It never interrupts a run.
+     */
+    waitMs?: number | undefined;
+}
+
+/** One attempt to complete a tick of a job. */
+export interface JobRun {
+    /** With `everyMs` alone, this is a time in seconds since 1970. */
+    readonly tick: number;
+    /** Counts the runs of this tick on all hosts, from 1. */
+    readonly attempt: number;
+    /** The job's lock, which the client releases after it has recorded the result. */
+    readonly lock: Lock;
 }
 
 export interface LockOptions extends ElectionOptions {
@@ -141,6 +180,8 @@ export interface Lock {
      * respond, the client keeps retrying. A second call does nothing.
      */
     release(): Promise<void>;
+    /** Calls `release` at the end of an `await using` block, which therefore throws `lock-lost` after a loss. */
+    [Symbol.asyncDispose](): Promise<void>;
 }
 
 /** A session that is kept alive in the background. It is permanently lost once its lease may have expired. */
@@ -153,6 +194,8 @@ export interface Session {
     request(method: string, path: string, options?: RequestOptions): Promise<Reply>;
     /** Closes the session, which releases its locks and deletes its ephemeral files. */
     close(): Promise<void>;
+    /** Calls `close` at the end of an `await using` block. */
+    [Symbol.asyncDispose](): Promise<void>;
 }
 
 export interface Leader {
@@ -200,6 +243,9 @@ export interface RegisterOptions extends Abortable {
 }
 
 export interface Registration {
+    readonly service: string;
+    /** The id of the instance. */
+    readonly id: string;
     /**
      * Resolves when the cell has registered the instance for the first time. Rejects with `closed` after a close, or
      * with the cell's error if the cell rejected the last attempt. The client keeps retrying after a rejection, so you
@@ -220,6 +266,8 @@ export interface Registration {
     drain(reason: string, options?: Abortable): Promise<void>;
     /** Deregisters the instance. */
     close(): Promise<void>;
+    /** Calls `close` at the end of an `await using` block. */
+    [Symbol.asyncDispose](): Promise<void>;
 }
 
 export interface File {
@@ -272,8 +320,18 @@ export class Client {
      */
     elect(name: string, lead: (lock: Lock) => unknown, options?: ElectionOptions): Promise<void>;
     /**
-     * How many callbacks of `withLock` and `elect` are still running a timeout after a stop request or a loss. Export
-     * this number as a gauge.
+     * Completes one tick of a job on one of the hosts that make this call. One host runs `work` under the lock `name`.
+     * The others wait, and take over if that run fails or its host dies. A run that dies just before it is recorded is
+     * repeated, so make its writes idempotent or fence them. A run fails whenever `withLock` would reject.
+     *
+     * Resolves as soon as any host has completed the tick, to true if this call did. Rejects with `tick-failed` once all
+     * attempts have failed, or with `tick-superseded` if a later tick has begun. The last failure of `work` in this call
+     * is the error's `cause`.
+     */
+    once(name: string, work: (run: JobRun) => unknown, options: JobOptions): Promise<boolean>;
+    /**
+     * How many callbacks of `withLock`, `elect` and `once` are still running a timeout after a stop request or a loss.
+     * Export this number as a gauge.
      */
     overdueCallbacks(): number;
     /** Resolves to the current leader of an election. */
@@ -312,11 +370,13 @@ export class Client {
     /** Sends a raw HTTP API request, with retries. */
     request(method: string, path: string, options?: RequestOptions): Promise<Reply>;
     /**
-     * Releases all locks, and stops all candidacies, registrations and watches. A callback of `withLock` or `elect` is
+     * Releases all locks, and stops all candidacies, registrations and watches. A callback that runs under a lock is
      * notified in the same way as for a lost lock. It keeps its lock, and can read and write, until it returns or the
      * timeout expires. For half the timeout it can also acquire additional locks, until it has seen the stop request.
      * `close` waits for such callbacks. It does not wait for code that uses a lock from `lock`, so stop that code
      * first.
      */
     close(): Promise<void>;
+    /** Calls `close` at the end of an `await using` block. */
+    [Symbol.asyncDispose](): Promise<void>;
 }

@@ -15,6 +15,7 @@ const CHECK_MS = 10_000;
 class Registration {
     #sessions;
     #entry;
+    #identity;
     #closed = sharedController();
     /** The reports that wait for their turn, and those that the cell does not have yet. @type {Report[]} */
     #reports = [];
@@ -31,6 +32,7 @@ class Registration {
     /** @param {import('./sessions.js').Sessions} sessions @param {string} service @param {Api.Instance} instance */
     constructor(sessions, service, instance) {
         this.#sessions = sessions;
+        this.#identity = { service, id: instance.id };
         this.#entry = new Entry(sessions, service, instance, () => this.#close());
     }
 
@@ -41,11 +43,13 @@ class Registration {
         this.#keep();
         // Programs may take these functions apart from their object.
         return {
+            ...this.#identity,
             started: ({ signal } = {}) => this.#started(signal),
             reportUp: ({ signal } = {}) => this.#report({}, signal),
             reportDown: (reason, { signal } = {}) => this.#report(statusOf('down', reason), signal),
             drain: (reason, { signal } = {}) => this.#report(statusOf('draining', reason), signal),
             close: () => this.#close(),
+            [Symbol.asyncDispose]: () => this.#close(),
         };
     }
 

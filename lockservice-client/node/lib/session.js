@@ -268,6 +268,10 @@ class Session {
         return closed.finally(() => clearInterval(running));
     }
 
+    [Symbol.asyncDispose]() {
+        return this.close();
+    }
+
     /** @returns {Promise<boolean>} whether the client can forget the session */
     async #delete() {
         const fence = this.loss ? '' : this.fence;

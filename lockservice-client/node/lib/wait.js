@@ -28,6 +28,16 @@ function patience(cell, limitMs) {
     };
 }
 
+/** @param {import('./index.d.ts').LockOptions} options */
+function checkLockOptions({ retryOnError, advertise, tag, maxHoldMs }) {
+    for (const [option, value] of Object.entries({ retryOnError, advertise, tag })) {
+        if (value) throw new TypeError(`${option} is only for elect; leave it out for a lock`);
+    }
+    if (maxHoldMs !== undefined && !(typeof maxHoldMs === 'number' && maxHoldMs > 0)) {
+        throw new TypeError(`maxHoldMs must be a number above 0, not ${maxHoldMs}`);
+    }
+}
+
 /**
  * @param {import('./sessions.js').Sessions} sessions @param {string} name @param {import('./index.d.ts').LockOptions} options
  * @param {boolean} isCandidate also waits for a cell that the client has never reached
@@ -35,10 +45,7 @@ function patience(cell, limitMs) {
  */
 function acquire(sessions, name, options, isCandidate) {
     const { waitMs = Infinity, shared, note, lockDelayMs, maxHoldMs } = options;
-    if (options.retryOnError) throw new TypeError('retryOnError is only for elect; leave it out for a lock');
-    if (maxHoldMs !== undefined && !(typeof maxHoldMs === 'number' && maxHoldMs > 0)) {
-        throw new TypeError(`maxHoldMs must be a number above 0, not ${maxHoldMs}`);
-    }
+    checkLockOptions(options);
     const { cell } = sessions;
     const path = pathOf('locks', name);
     const fields = { mode: shared ? 'shared' : 'exclusive', note, lockDelayMs };
@@ -91,4 +98,4 @@ function acquire(sessions, name, options, isCandidate) {
     return sessions.untilClosing(options.signal, wait, enclosing);
 }
 
-module.exports = { acquire };
+module.exports = { acquire, checkLockOptions };

@@ -66,6 +66,7 @@ function lockOf(acquired, { signal, stepSignal }, sees, isLeader = false) {
         remainingMs,
         stepDown,
         release,
+        [Symbol.asyncDispose]: release,
     };
 }
 
@@ -93,7 +94,29 @@ class Work {
 
     /** @template T @param {(lock: Lock) => T | Promise<T>} work @param {AbortSignal | undefined} given */
     async run(work, given) {
-        const { session, grant } = this.acquired;
+        const { outcome, release } = await this.#call(work, given);
+        // The release can reveal a loss.
+        await release();
+        return outcome();
+    }
+
+    /**
+     * Like `run`, but passes the outcome to `report` while the lock is still held. A close waits for the report too.
+     * @template T @param {(lock: Lock) => unknown} work @param {AbortSignal | undefined} given
+     * @param {(outcome: PromiseSettledResult<unknown>) => Promise<T>} report
+     */
+    async runAndReport(work, given, report) {
+        const { outcome, release } = await this.#call(work, given);
+        // After a blocked event loop, only the clock shows that the lease has run out.
+        this.acquired.session.remainingMs();
+        const reported = Promise.allSettled([Promise.try(outcome)]).then(([settled]) => report(settled));
+        this.#sessions.running.set(this, reported);
+        return reported.finally(release);
+    }
+
+    /** @template T @param {(lock: Lock) => T | Promise<T>} work @param {AbortSignal | undefined} given */
+    async #call(work, given) {
+        const { session } = this.acquired;
         // A close that has not seen this work releases the lock.
         const enclosing = enclosingWork(this.#sessions);
         if (enclosing.length === 0 || this.#sessions.cell.refusing.aborted) this.#sessions.closing.throwIfAborted();
@@ -121,9 +144,22 @@ class Work {
         this.#sessions.running.set(this, running);
         const [result] = await Promise.allSettled([running]);
         finished.abort();
-        this.#sessions.running.delete(this);
+        this.isOverdue = false;
         const mayBeUnfinished = ended.aborted && !session.ended.aborted && this.#mayHaveSeenStop();
-        await session.close().then(unlink);
+        const release = () => {
+            this.#sessions.running.delete(this);
+            return session.close().then(unlink);
+        };
+        return { outcome: () => this.#outcome(result, mayBeUnfinished, ended, given), release };
+    }
+
+    /**
+     * Returns the value of the work, or throws the reason why the work does not count as complete.
+     * @template T @param {PromiseSettledResult<T>} result @param {boolean} mayBeUnfinished
+     * @param {AbortSignal} ended the signal of the lock @param {AbortSignal | undefined} given
+     */
+    #outcome(result, mayBeUnfinished, ended, given) {
+        const { session, grant } = this.acquired;
         if (result.status === 'rejected') {
             const isAbort = [result.reason, Object(result.reason).cause].includes(ended.reason);
             throw session.loss && isAbort && !this.#isLeader ? lockLost(this.acquired, result.reason) : result.reason;

@@ -25,6 +25,8 @@ let held;
 let registration;
 /** @type {string | undefined} */
 let unknownKey;
+/** @type {Map<string, AbortController>} */
+const jobs = new Map();
 
 /** @param {import('../lib/index.js').Lock} lock */
 async function lead(lock) {
@@ -76,8 +78,11 @@ async function obey(name, part, { token, sequencer, signal, state, stepDown }) {
 /** @param {string} part @param {Promise<unknown>} call */
 const play = (part, call) =>
     call.then(
-        () => console.log(`${part} ended ok`),
-        (error) => console.log(`${part} ended error ${error.code} ${error}`),
+        (result) => console.log(`${part} ended ${result ?? 'ok'}`),
+        (error) => {
+            if (error.cause?.code === 'own') console.log(`${part} cause own`);
+            console.log(`${part} ended error ${error.code} ${error}`);
+        },
     );
 
 /** @type {Record<string, (...words: string[]) => unknown>} */
@@ -109,6 +114,37 @@ const commands = {
             part,
             client.elect(name, (lock) => obey(name, part, lock), { retryOnError: Boolean(retry) }),
         ),
+    advertise(name, part, words) {
+        const [instance, tag] = words.split(',');
+        const [service, id] = instance.split('/');
+        const advertise = instance === '-' ? registration : { service, id };
+        return play(
+            part,
+            client.elect(name, (lock) => obey(name, part, lock), { advertise, tag, retryOnError: true }),
+        );
+    },
+    once(name, part, words) {
+        const given = Object.fromEntries(
+            words
+                .split(',')
+                .map((each) => each.split('='))
+                .map(([key, value]) => [key, Number(value)]),
+        );
+        const { signal } = jobs.getOrInsert(part, new AbortController());
+        const work = (/** @type {import('../lib/index.js').JobRun} */ { tick, attempt, lock }) => {
+            console.log(`${part} runs ${lock.token} ${tick} ${attempt} ${Date.now()}`);
+            return obey(name, part, lock);
+        };
+        const options = {
+            tick: given.tick,
+            everyMs: given.every,
+            maxAttempts: given.attempts,
+            waitMs: given.wait,
+            signal,
+        };
+        return play(part, client.once(name, work, options));
+    },
+    cancel: (part) => jobs.get(part)?.abort(Object.assign(new Error('enough'), { code: 'cancelled' })),
     async cycle(name, count) {
         for (let i = 0; i < Number(count); i++) await client.withLock(name, () => sleep(5));
     },

@@ -297,6 +297,90 @@ test('a whole message does not look like a long reply, which would keep keep-ali
     );
 });
 
+test('await using releases a lock, and closes a session, a registration, a watch and a client', async () => {
+    const [observer, name] = [connect(), '/ls/local/node/using'];
+    const instances = async () => (await observer.resolve('node-using')).length;
+    let closed, watched;
+    {
+        await using client = connect();
+        {
+            await using lock = await client.lock(name);
+            await using session = await client.session();
+            await using registration = await client.register('node-using', { id: 'a', address: '10.0.0.7', port: 80 });
+            await using watch = client.watch(`${name}-file`);
+            await session.request('PUT', `/v1/files${name}-file?ephemeral=true`, { body: Buffer.from('mine') });
+            await registration.started();
+            assert.equal((await observer.leader(name))?.token, lock.token);
+            assert.equal(await instances(), 1);
+            assert.equal(String((await watch.next()).value?.content), 'mine');
+            watched = watch;
+        }
+        assert.equal(await observer.leader(name), null);
+        assert.equal(await instances(), 0);
+        await assert.rejects(observer.read(`${name}-file`), { code: 'no-such-node' });
+        assert.ok((await watched.next()).done);
+        closed = client;
+    }
+    await assert.rejects(closed.lock(name), { code: 'closed' });
+});
+
+test('await using reports a lost lock once, and keeps the error of its block', async () => {
+    const [client, name, own] = [connect(), '/ls/local/node/using-lost', new Error('own')];
+    const block = async (/** @type {(lock: import('../lib/index.js').Lock) => unknown} */ rest) => {
+        await using lock = await client.lock(name);
+        await client.request('DELETE', `/v1/locks${name}?force=true`);
+        await rest(lock);
+    };
+    await assert.rejects(
+        block(() => {}),
+        { code: 'lock-lost' },
+    );
+    await block((lock) => assert.rejects(lock.release(), { code: 'lock-lost' }));
+    const both = await block(() => Promise.reject(own)).catch((error) => error);
+    assert.deepEqual([both.name, both.error.code, both.suppressed], ['SuppressedError', 'lock-lost', own]);
+});
+
+test('a job that finishes without seeing a close is recorded', async () => {
+    const [client, name] = [connect(), '/ls/local/node/job-close'];
+    assert.equal(await client.once(name, () => void client.close(), { tick: 1 }), true);
+    assert.equal(await connect().once(name, () => assert.fail(), { tick: 1 }), false);
+});
+
+test('a job that blocks the event loop beyond its hold is no success', async () => {
+    const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600);
+    const call = connect().once('/ls/local/node/job-blocks', block, { tick: 1, maxAttempts: 1, maxHoldMs: 500 });
+    const error = await call.catch((error) => error);
+    assert.deepEqual([error.code, error.cause.code], ['tick-failed', 'lock-lost']);
+});
+
+test('any value that a job throws is recorded as a failure', async () => {
+    const client = new Client({ leaseMs: 600_000, timeoutMs: 60_000, log: () => {} });
+    const values = [undefined, '', Object.create(null), new Error(`\ud800\n\0${'\u{1f600}'.repeat(100_000)}`)];
+    for (const [tick, thrown] of values.entries()) {
+        const call = client.once('/ls/local/node/job-throws', () => Promise.reject(thrown), { tick, maxAttempts: 1 });
+        await assert.rejects(call, (error) => Object(error).code === 'tick-failed' && Object(error).cause === thrown);
+    }
+});
+
+test('bad options of jobs and elections fail at once', async () => {
+    const [client, name, work] = [connect(), '/ls/local/node/bad-options', () => assert.fail()];
+    for (const options of [
+        undefined,
+        {},
+        { everyMs: '1m' },
+        { tick: 1.5 },
+        { tick: 1, waitMs: NaN },
+        { tick: 1, maxHoldMs: 0 },
+    ]) {
+        await assert.rejects(client.once(name, work, /** @type {{}} */ (options)), TypeError);
+    }
+    await assert.rejects(client.once(name, Object({ tick: 1 }), { tick: 1 }), /function/);
+    await assert.rejects(client.once(name, work, { everyMs: 500 }), { code: 'bad-request' });
+    await assert.rejects(client.elect(name, work, { tag: 'primary' }), /advertise/);
+    await assert.rejects(client.elect(name, work, { advertise: { service: 'web', id: 'a' }, tag: '' }), /1 to 64/);
+    await assert.rejects(client.lock(name, { advertise: { service: 'web', id: 'a' } }), /only for elect/);
+});
+
 test('bad settings fail at once and show no secret', async () => {
     for (const cell of [
         '',

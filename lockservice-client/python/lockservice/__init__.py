@@ -19,6 +19,7 @@ from ._errors import (
     VersionMismatch,
 )
 from ._file import File
+from ._job import JobRun
 from ._keys import name_of
 from ._lock import Lock
 from ._registry import Instance, Registration
@@ -31,6 +32,7 @@ __all__ = [
     "Error",
     "File",
     "Instance",
+    "JobRun",
     "Leader",
     "Lock",
     "LockHeld",

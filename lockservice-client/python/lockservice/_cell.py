@@ -6,7 +6,7 @@ import queue
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, nullcontext, suppress
-from typing import Any
+from typing import Any, NoReturn
 from urllib.parse import quote
 
 from ._address_check import AddressCheck
@@ -79,6 +79,14 @@ class Cell:
         self.is_stopped = False
         self.on_reached: Callable[[], None] = lambda: None
 
+    def __reduce__(self) -> NoReturn:
+        """A client, and each of its locks, sessions and registrations, refers to this object."""
+        raise TypeError(
+            "a lockservice.Client cannot be pickled or passed to a new process, and neither can its locks, sessions "
+            "and registrations; create a Client in that process, or at module level. To share a lock, pass its token "
+            "or sequencer"
+        )
+
     def is_temporary(self, error: BaseException | None) -> bool:
         """Whether a program that can wait should try again, after this error or one of its causes."""
         seen = set()
@@ -95,8 +103,11 @@ class Cell:
 
     def is_overdue(self, late: float) -> bool:
         """Whether a wait gives up, so long after its limit. A cell that makes progress is only busy or far away."""
-        # In a busy cell, some answers take much longer than the last.
-        return min(late, self.replicas.last_progress.elapsed()) >= max(BRIEF_SECONDS, 10 * self.replicas.round_trip)
+        return min(late, self.replicas.last_progress.elapsed()) >= self.patience()
+
+    def patience(self) -> float:
+        """How long a caller with no time left waits. In a busy cell, some answers take much longer than the last."""
+        return max(BRIEF_SECONDS, 10 * self.replicas.round_trip)
 
     def request(
         self,

@@ -17,10 +17,11 @@ from ._cell import Cell, path_of
 from ._changes import changes
 from ._directory import Directory
 from ._discovery import Discovery
-from ._election import Candidacy
+from ._election import Advertisement, Candidacy
 from ._entry import status_of
 from ._errors import Error, NotFound, advise
 from ._file import File
+from ._job import Job, JobRun, tick_fields
 from ._lock import Lock
 from ._registry import Instance, Registration
 from ._replicas import Replicas, Response
@@ -29,6 +30,8 @@ from ._settings import FileName, Identity, addresses, pinned_id
 
 # In this view, a name that was only locked is missing.
 _FILES_VIEW = {"Lockservice-View": "files"}
+
+_LONGEST_TAG = 64
 
 _INSTANCE_FIELDS = itemgetter(*(field.name for field in fields(Instance)))
 
@@ -119,6 +122,8 @@ class Client:
         lock_delay: float = 0,
         retry_on_error: bool = False,
         max_hold: float | None = None,
+        advertise: Registration | tuple[str, str] | None = None,
+        tag: str | None = None,
     ) -> Coroutine[Any, Any, None]: ...
 
     @overload
@@ -131,6 +136,8 @@ class Client:
         lock_delay: float = 0,
         retry_on_error: bool = False,
         max_hold: float | None = None,
+        advertise: Registration | tuple[str, str] | None = None,
+        tag: str | None = None,
     ) -> None: ...
 
     def elect(
@@ -142,6 +149,8 @@ class Client:
         lock_delay: float = 0,
         retry_on_error: bool = False,
         max_hold: float | None = None,
+        advertise: Registration | tuple[str, str] | None = None,
+        tag: str | None = None,
     ) -> object:
         """Calls `lead` each time this process becomes the leader. `lead` must return soon after the lock is lost.
 
@@ -149,19 +158,96 @@ class Client:
         After a temporary client error, or any error with `retry_on_error`, the candidate gives up leadership, backs off
         and rejoins the queue. `max_hold` limits each leadership in the same way as it limits a lock.
 
+        `advertise` is a registration, or the pair of a service and an instance id. That instance has the tag `leader`,
+        or the given `tag`, for exactly as long as this candidate holds the lock. If the cell rejects the tag, the
+        candidacy terminates with that error, even with `retry_on_error`.
+
         If `lead` is an `async def`, await the result. The callback is cancelled when the lock is lost. Cancelling the
         task of `elect` terminates the candidacy. A callback that checks its lock is then asked to stop. It is cancelled
         after half the timeout, unless it has seen the stop request.
         """
         options = _lock_fields(False, note, lock_delay)
-        candidacy = Candidacy(self._sessions, name, options, retry_on_error, _positive(max_hold))
+        advertisement = _advertisement(advertise, tag)
+        candidacy = Candidacy(self._sessions, name, options, retry_on_error, _positive(max_hold), advertisement)
         if inspect.iscoroutinefunction(lead):
             return candidacy.run_async(lead)
         candidacy.run(lead)
         return None
 
+    @overload
+    def once(  # type: ignore[overload-overlap]
+        self,
+        name: str,
+        work: Callable[[JobRun], Coroutine[Any, Any, object]],
+        *,
+        every: float | None = None,
+        tick: int | None = None,
+        max_attempts: int | None = None,
+        overdue_after: float | None = None,
+        wait: float | None = None,
+        note: str = "",
+        lock_delay: float = 0,
+        max_hold: float | None = None,
+    ) -> Coroutine[Any, Any, bool]: ...
+
+    @overload
+    def once(
+        self,
+        name: str,
+        work: Callable[[JobRun], object],
+        *,
+        every: float | None = None,
+        tick: int | None = None,
+        max_attempts: int | None = None,
+        overdue_after: float | None = None,
+        wait: float | None = None,
+        note: str = "",
+        lock_delay: float = 0,
+        max_hold: float | None = None,
+    ) -> bool: ...
+
+    def once(
+        self,
+        name: str,
+        work: Callable[[JobRun], object],
+        *,
+        every: float | None = None,
+        tick: int | None = None,
+        max_attempts: int | None = None,
+        overdue_after: float | None = None,
+        wait: float | None = None,
+        note: str = "",
+        lock_delay: float = 0,
+        max_hold: float | None = None,
+    ) -> object:
+        """Completes one tick of a job on one of the hosts that call this method. Returns True if `work` ran it here.
+
+        The cell derives the tick from the period `every` and the current time, unless you give its number as `tick`.
+        One host calls `work` under the lock `name`. The others wait, and take over if that run fails or its host dies.
+        A run that dies just before it is recorded is repeated, so make its writes idempotent or fence them.
+
+        The call returns as soon as any host has completed the tick. It raises an Error with the code `tick-failed` once
+        `max_attempts` runs, by default 3, have failed, or `tick-superseded` if a later tick has begun. The last failure
+        of `work` in this call is the cause. It waits for other hosts and through outages for `wait` seconds, by default
+        for `every` or else forever, and then raises LockHeld or Unavailable. That limit never interrupts `work`.
+
+        A run fails if `work` raises an exception, loses its lock, or has seen a stop request. The job is overdue
+        `overdue_after` seconds after its last success, by default after 1.5 periods.
+
+        If `work` is an `async def`, await the result. A loss and a cancellation reach it in the same way as in `elect`.
+        """
+        if not callable(work):
+            raise TypeError(f"work must be a function that takes a JobRun, not {type(work).__name__}")
+
+        def new_lock(seconds: float) -> Lock:
+            return self.lock(name, wait=seconds, note=note, lock_delay=lock_delay, max_hold=max_hold)
+
+        wanted = tick_fields(every, tick, max_attempts, overdue_after)
+        job = Job(self._sessions, name, wanted, every if wait is None else wait, new_lock)
+        return job.run_async(work) if inspect.iscoroutinefunction(work) else job.run(work)
+
     def overdue_callbacks(self) -> int:
-        """Returns how many blocks and leader callbacks are still running a timeout after a stop request or a loss.
+        """Returns how many blocks and callbacks are still running a timeout after a stop request or a loss.
 
         Export this number as a gauge. The call sends no request.
         """
@@ -311,7 +397,7 @@ class Client:
     def close(self) -> None:
         """Releases all locks, and stops all candidacies, registrations and watches.
 
-        A `with` block or an `elect` callback is notified in the same way as for a lost lock. It keeps its lock, and can
+        A `with` block or a callback is notified in the same way as for a lost lock. It keeps its lock, and can
         read and write, until it finishes or the timeout expires. For half the timeout it can also acquire additional
         locks, until it has seen the stop request. `close` waits for such code, unless the calling thread is itself
         running some of it. A block that has seen the stop request raises LockLost, because it may be unfinished.
@@ -329,6 +415,19 @@ class Client:
 
 def _lock_fields(shared: bool, note: str, lock_delay: float) -> dict[str, Any]:
     return {"mode": "shared" if shared else "exclusive", "note": note, "lockDelayMs": round(lock_delay * 1000)}
+
+
+def _advertisement(advertised: Registration | tuple[str, str] | None, tag: str | None) -> Advertisement | None:
+    if advertised is None:
+        if tag is not None:
+            raise TypeError("a tag needs an instance; also give `advertise`")
+        return None
+    pair = advertised._identity if isinstance(advertised, Registration) else advertised
+    if not (isinstance(pair, tuple) and len(pair) == 2 and all(isinstance(each, str) and each for each in pair)):
+        raise TypeError(f"advertise must be a Registration or a pair (service, instance id), not {advertised!r}")
+    if tag is not None and not 1 <= len(tag) <= _LONGEST_TAG:
+        raise ValueError(f"a tag has 1 to {_LONGEST_TAG} characters; this is {tag!r}")
+    return Advertisement(*pair, tag)
 
 
 def _positive(max_hold: float | None) -> float | None:

@@ -7,18 +7,18 @@ import random
 import threading
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from functools import partial
+from typing import Any, NamedTuple
 
 from ._call import Timing
+from ._callback import Callback
 from ._cell import BRIEF_SECONDS
 from ._clock import POLL_INTERVAL_SECONDS, Stopwatch, pause
-from ._errors import Closed, Error
+from ._entry import instance_path
+from ._errors import Closed, Error, advise_upgrade
 from ._lock import Lock, in_thread
 from ._replicas import log
 from ._session import Sessions
-
-if TYPE_CHECKING:
-    import asyncio
 
 _FIRST_PAUSE_SECONDS = 0.5
 _LONGEST_PAUSE_SECONDS = 30
@@ -26,56 +26,35 @@ _LONGEST_PAUSE_SECONDS = 30
 # After a leadership of this length, the pauses start short again.
 _STEADY_SECONDS = 10
 
-_LOSS_POLL_INTERVAL_SECONDS = 0.05
+
+class Advertisement(NamedTuple):
+    """The instance that has a tag while the candidate is the leader. Without a tag, the cell uses its default."""
+
+    service: str
+    instance: str
+    tag: str | None
 
 
-class _Term:
+class _Term(Callback):
     """One leadership. It logs its beginning and its end, each once."""
 
     def __init__(self, held: Lock) -> None:
-        assert held._session
-        self.held, self._session = held, held._session
+        super().__init__(held)
         self.started = Stopwatch()
-        self.failure: BaseException | None = None
-        self.is_cancelled_by_loss = False
+        self.is_unadvertised = False
         self._logged = threading.Lock()
         log.info("leads %s with token %d", held.name, held.token)
         self._session._log_loss = self.log_end
 
-    async def run(self, lead: Callable[[Lock], Any]) -> None:
-        """Also keeps a SystemExit, which would otherwise leave the loop before the release."""
+    def advertise(self, wanted: Advertisement) -> None:
+        session, path = self._session, f"{instance_path(wanted.service, wanted.instance)}/leader"
+        body, fence = {} if wanted.tag is None else {"tag": wanted.tag}, {"Lockservice-Sequencer": self.held.sequencer}
         try:
-            await lead(self.held._begin_async_block())
-        except BaseException as error:
-            self.failure = error
-        if self.held._end_async_block(self.failure):
-            self.failure, self.is_cancelled_by_loss = None, True
-
-    async def stop(self, work: asyncio.Future[None]) -> bool:
-        """Ends the work, and returns whether it had to be cancelled.
-
-        A callback that checks its lock gets a grace period of half the timeout, and the whole timeout once it has seen
-        the stop. A loss ends that time immediately, and so does a further cancellation.
-        """
-        import asyncio
-
-        session, stopped = self._session, Stopwatch()
-
-        def time_left() -> float:
-            allowed = session._cell.timeout / (1 if session._is_seen_by_holder else 2)
-            return min(session._left(), allowed - stopped.elapsed())
-
-        has_grace = session._is_looked_at
-        session._request_stop()
-        if has_grace:
-            with suppress(asyncio.CancelledError):
-                while not work.done() and (left := time_left()) > 0:
-                    await asyncio.wait([work], timeout=min(left, _LOSS_POLL_INTERVAL_SECONDS))
-        is_cancelled = work.cancel()
-        # This passes further cancellations on, and still waits for the work.
-        with suppress(asyncio.CancelledError):
-            await asyncio.gather(work, return_exceptions=True)
-        return is_cancelled
+            session._cell.request("PUT", path, body, fence, None, lambda: session._is_over or session._must_stop())
+        except Error as error:
+            self.is_unadvertised = True
+            advise_upgrade(error, "advertise a leader")
+            raise
 
     def is_confirmed(self) -> bool:
         """Asks the cell, because the work can learn of a loss first. Without an answer, the lease decides."""
@@ -101,9 +80,15 @@ class _Term:
 
 class Candidacy:
     def __init__(
-        self, sessions: Sessions, name: str, fields: dict[str, Any], retries: bool, max_hold: float | None
+        self,
+        sessions: Sessions,
+        name: str,
+        fields: dict[str, Any],
+        retries: bool,
+        max_hold: float | None,
+        advertisement: Advertisement | None,
     ) -> None:
-        self._max_hold = max_hold
+        self._max_hold, self._advertisement = max_hold, advertisement
         self._sessions, self._name, self._fields, self._retries = sessions, name, fields, retries
         self._next_pause = _FIRST_PAUSE_SECONDS
 
@@ -120,6 +105,8 @@ class Candidacy:
                 return
             try:
                 try:
+                    if self._advertisement:
+                        term.advertise(self._advertisement)
                     result = lead(term.held)
                 except Exception as error:
                     result, term.failure = None, error
@@ -144,7 +131,7 @@ class Candidacy:
                 return
             try:
                 # The work has a task of its own. Only so can the candidate tell its own cancellation from one inside.
-                work = asyncio.ensure_future(term.run(lead))
+                work = asyncio.ensure_future(term.run(partial(self._lead_async, term, lead)))
                 try:
                     await asyncio.wait([work])
                 except asyncio.CancelledError:
@@ -164,6 +151,11 @@ class Candidacy:
             finally:
                 await in_thread(term.end)
 
+    async def _lead_async(self, term: _Term, lead: Callable[[Lock], Any], held: Lock) -> None:
+        if self._advertisement:
+            await in_thread(partial(term.advertise, self._advertisement))
+        await lead(held)
+
     def _judge(self, term: _Term, still_leads: bool) -> float | None:
         """Returns the pause before the next term, or None if there is none. Raises a failure that is final."""
         failure = term.failure
@@ -181,7 +173,7 @@ class Candidacy:
             return None
         elif self._sessions.cell.is_temporary(failure):
             longest = _FIRST_PAUSE_SECONDS
-        elif self._retries:
+        elif self._retries and not term.is_unadvertised:
             longest, self._next_pause = self._next_pause, min(2 * self._next_pause, _LONGEST_PAUSE_SECONDS)
         else:
             raise failure

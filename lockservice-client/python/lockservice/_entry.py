@@ -17,9 +17,18 @@ Status = dict[str, str]
 _LONGEST_REASON = 256
 
 
+def instance_path(service: str, instance: str) -> str:
+    return f"/v1/services/{quote(service, safe='')}/{quote(instance, safe='')}"
+
+
+def fitted(reason: object) -> str:
+    """Shortens any text to a reason that the cell accepts."""
+    return str(reason)[:_LONGEST_REASON].encode(errors="replace").decode()
+
+
 def status_of(status: str, reason: str) -> Status:
     """Makes any reason fit. If the cell refused the report of a failure, the instance would keep getting traffic."""
-    return {"status": status, "reason": str(reason)[:_LONGEST_REASON].encode(errors="replace").decode()}
+    return {"status": status, "reason": fitted(reason)}
 
 
 class Entry:
@@ -31,7 +40,7 @@ class Entry:
         self._sessions, self._is_over = sessions, is_over
         # With the same session name, a restarted program may replace its entry at once.
         self._name = f"{service}/{instance}"
-        self._path = f"/v1/services/{quote(service, safe='')}/{quote(instance, safe='')}"
+        self._path = instance_path(service, instance)
         # Bad input must fail here, and not in the background.
         self._fields: dict[str, Any] = json.loads(json.dumps(fields))
         self.wanted: Status = {name: self._fields.pop(name) for name in ("status", "reason") if name in fields}

@@ -69,6 +69,12 @@ def advise(error: Error, advice: str) -> None:
     error.args = (error.code, error.detail, error.problem)
 
 
+def advise_upgrade(error: Error, purpose: str) -> None:
+    """Explains the response of a replica that does not have the requested route."""
+    if error.code == "not-found":
+        advise(error, f"the cell may be too old to {purpose}, so upgrade all its replicas")
+
+
 def without_effect(error: Error, what: str) -> Error:
     """For a write whose session is closed after a failure, which undoes the write."""
     last = error.__cause__ or error

@@ -30,6 +30,8 @@ from ._replicas import log
 from ._session import Block, Session, Sessions, is_success
 
 if TYPE_CHECKING:
+    import asyncio
+
     from ._cancellation import CancelOnLoss
 
 _T = TypeVar("_T")
@@ -282,8 +284,12 @@ class Lock:
         if is_cancelled_by_loss or is_success(error):
             self._check_completed()
 
+    def _is_lost(self) -> bool:
+        """Unlike `is_held`, this does not count as a check by the code under the lock."""
+        return bool(self._is_granted and self._session and self._session._left() == 0 and self._session._loss)
+
     def _check_not_lost(self) -> None:
-        if self._is_granted and self._session and self._session._loss:
+        if self._session and self._is_lost():
             raise LockLost("lock-lost", f"{self.name} was lost while it was held, because {self._session._loss}")
 
     def _check_completed(self) -> None:
@@ -305,7 +311,7 @@ def _runner() -> object:
         return threading.current_thread()
 
 
-async def in_thread(call: Callable[[], _T]) -> _T:
+def in_thread(call: Callable[[], _T]) -> asyncio.Future[_T]:
     """Not in asyncio's pool: tasks that wait could take all its threads, and the holder could never release."""
     import asyncio
     from concurrent.futures import Future
@@ -320,4 +326,4 @@ async def in_thread(call: Callable[[], _T]) -> _T:
             result.set_exception(error)
 
     start_thread("lock", run)
-    return await asyncio.wrap_future(result)
+    return asyncio.wrap_future(result)

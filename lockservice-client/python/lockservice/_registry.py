@@ -46,6 +46,7 @@ class Registration:
 
     def __init__(self, sessions: Sessions, service: str, instance: str, fields: dict[str, Any]) -> None:
         self._sessions = sessions
+        self._identity = (service, instance)
         self._entry = Entry(sessions, service, instance, fields, self._is_over)
         self._process = current_process()
         self._is_closed = False

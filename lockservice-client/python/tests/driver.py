@@ -14,6 +14,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
+from typing import Any
 
 import lockservice
 from lockservice._call import COUNT
@@ -102,10 +103,17 @@ class Work:
 
 def play(part: str, call: Callable[[], object]) -> None:
     try:
-        call()
-        say(f"{part} ended ok")
+        result = call()
+        say(f"{part} ended {'ok' if result is None else str(result).lower()}")
     except (lockservice.Error, OwnError) as error:
+        if isinstance(error.__cause__, OwnError):
+            say(f"{part} cause own")
         say(f"{part} ended error {error.code} {error}")
+
+
+def begin_run(part: str, run: lockservice.JobRun) -> Work:
+    say(f"{part} runs {run.lock.token} {run.tick} {run.attempt} {time.time_ns() // 1_000_000}")
+    return Work(part, run.lock)
 
 
 class Commands:
@@ -144,14 +152,29 @@ class Commands:
         play(part, lambda: self.run_block(client.lock(name, wait=int(wait_ms) / 1000 if wait_ms else None), part))
 
     def stand(self, name: str, part: str, retry: str = "") -> None:
-        play(part, lambda: self.run_candidate(name, part, bool(retry)))
+        play(part, lambda: self.run_candidate(name, part, retry_on_error=bool(retry)))
+
+    def advertise(self, name: str, part: str, words: str) -> None:
+        instance, _, tag = words.partition(",")
+        advertised = self.registration if instance == "-" else tuple(instance.split("/"))
+        play(part, lambda: self.run_candidate(name, part, advertise=advertised, tag=tag or None, retry_on_error=True))
+
+    def once(self, name: str, part: str, words: str) -> None:
+        given = {key: int(value) for key, value in (each.split("=") for each in words.split(","))}
+        times = {key: given[key] / 1000 for key in ("every", "wait") if key in given}
+        play(
+            part, lambda: self.run_job(name, part, tick=given.get("tick"), max_attempts=given.get("attempts"), **times)
+        )
 
     def run_block(self, lock: lockservice.Lock, part: str) -> None:
         with lock as held:
             Work(part, held).run()
 
-    def run_candidate(self, name: str, part: str, retries: bool) -> None:
-        client.elect(name, lambda held: Work(part, held).run(), retry_on_error=retries)
+    def run_candidate(self, name: str, part: str, **options: Any) -> None:
+        client.elect(name, lambda held: Work(part, held).run(), **options)
+
+    def run_job(self, name: str, part: str, **options: Any) -> object:
+        return client.once(name, lambda run: begin_run(part, run).run(), **options)
 
     def cycle(self, name: str, count: str) -> None:
         for _ in range(int(count)):
@@ -277,9 +300,10 @@ class Commands:
 
 
 class AsyncCommands(Commands):
-    """Runs `nest`, `hold` and `stand` as tasks of one event loop."""
+    """Runs `nest`, `hold`, `stand`, `advertise` and `once` as tasks of one event loop."""
 
     def __init__(self) -> None:
+        self.jobs: dict[str, asyncio.Future[bool]] = {}
         self.loop = asyncio.new_event_loop()
         threading.Thread(target=self.loop.run_forever, daemon=True).start()
 
@@ -304,11 +328,27 @@ class AsyncCommands(Commands):
 
         asyncio.run_coroutine_threadsafe(block(), self.loop).result()
 
-    def run_candidate(self, name: str, part: str, retries: bool) -> None:
+    def run_candidate(self, name: str, part: str, **options: Any) -> None:
         async def lead(held: lockservice.Lock) -> None:
             await Work(part, held).run_async()
 
-        asyncio.run_coroutine_threadsafe(client.elect(name, lead, retry_on_error=retries), self.loop).result()
+        asyncio.run_coroutine_threadsafe(client.elect(name, lead, **options), self.loop).result()
+
+    def run_job(self, name: str, part: str, **options: Any) -> object:
+        async def work(run: lockservice.JobRun) -> None:
+            await begin_run(part, run).run_async()
+
+        async def call() -> object:
+            self.jobs[part] = asyncio.ensure_future(client.once(name, work, **options))
+            try:
+                return await self.jobs[part]
+            except asyncio.CancelledError:
+                return "error cancelled"
+
+        return asyncio.run_coroutine_threadsafe(call(), self.loop).result()
+
+    def cancel(self, part: str) -> None:
+        self.loop.call_soon_threadsafe(self.jobs[part].cancel)
 
 
 def run(commands: Commands, verb: str, *arguments: str) -> None:

@@ -6,7 +6,9 @@ import asyncio
 import gc
 import http.client
 import json
+import multiprocessing
 import os
+import pickle
 import signal
 import socket
 import subprocess
@@ -16,7 +18,7 @@ import time
 import unittest
 from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import closing, suppress
 from pathlib import Path
 from queue import SimpleQueue
 from typing import Any
@@ -560,6 +562,65 @@ class PythonTest(CellTest):
             with self.assertRaisesRegex(ValueError, "only one fence"):
                 self.client.request("PUT", path, b"", {"lockservice-sequencer": "other", **fence})
             self.client.request("PUT", path, b"", {"lockservice-sequencer": held.sequencer, **fence})
+
+    def test_a_client_cannot_be_passed_to_a_new_process(self) -> None:
+        advice = "lockservice.Client cannot be pickled.*create a Client in that process"
+        with self.assertRaisesRegex(TypeError, advice):
+            multiprocessing.get_context("spawn").Process(target=print, args=(self.client,)).start()
+        with self.client.lock(self.name) as held, self.client.session() as session:
+            for each in (held, session):
+                self.assertRaisesRegex(TypeError, advice, pickle.dumps, each)
+
+    def job(self) -> Any:
+        return self.client.request("GET", f"/v1/jobs{self.name}").json()
+
+    def test_an_exit_inside_a_job_is_recorded_as_a_failure_and_not_retried(self) -> None:
+        self.assertRaises(SystemExit, self.client.once, self.name, lambda _: sys.exit(0), tick=1)
+        self.assertEqual(("due", 1), (self.job()["status"], self.job()["attempts"]))
+        self.assertEqual("SystemExit: 0", self.job()["lastFailure"]["message"])
+        self.assertIsNone(self.client.leader(self.name))
+
+    def test_a_job_that_only_returns_a_coroutine_is_no_success(self) -> None:
+        unstarted = asyncio.sleep(0)
+        self.addCleanup(unstarted.close)
+        self.assertRaisesRegex(TypeError, "async def", self.client.once, self.name, lambda _: unstarted, tick=1)
+        self.assertEqual("due", self.job()["status"])
+
+    def test_a_job_that_catches_its_cancellation_is_no_success(self) -> None:
+        async def work(_: lockservice.JobRun) -> None:
+            call.cancel()
+            with suppress(asyncio.CancelledError):
+                await asyncio.Event().wait()
+
+        with closing(asyncio.new_event_loop()) as loop:
+            call: asyncio.Task[bool] = loop.create_task(self.client.once(self.name, work, tick=1))
+            self.assertRaises(asyncio.CancelledError, loop.run_until_complete, call)
+        self.assertEqual("CancelledError", self.job()["lastFailure"]["message"])
+
+    def test_a_job_that_finishes_without_seeing_a_close_is_recorded(self) -> None:
+        self.assertTrue(self.client.once(self.name, lambda _: self.client.close(), tick=1))
+        with lockservice.Client(timeout=60) as other:
+            self.assertFalse(other.once(self.name, self.fail, tick=1))
+
+    def test_any_failure_of_a_job_can_be_recorded(self) -> None:
+        failure = ValueError("\ud800\n\0" + "\U0001f600" * 100_000)
+
+        def work(_: lockservice.JobRun) -> None:
+            raise failure
+
+        with self.assertLogs("lockservice"), self.assertRaises(lockservice.Error) as raised:
+            self.client.once(self.name, work, tick=1, max_attempts=1)
+        self.assertEqual(("tick-failed", failure), (raised.exception.code, raised.exception.__cause__))
+        self.assertIn("ValueError", self.job()["lastFailure"]["message"])
+
+    def test_bad_arguments_of_jobs_and_elections_fail_at_once(self) -> None:
+        self.assertRaisesRegex(TypeError, "every", self.client.once, self.name, self.fail)
+        self.assertRaisesRegex(TypeError, "function", self.client.once, self.name, None, tick=1)
+        self.assertRaisesRegex(ValueError, "max_hold", self.client.once, self.name, self.fail, tick=1, max_hold=0)
+        self.assertRaisesRegex(lockservice.Error, "everyMs", self.client.once, self.name, self.fail, every=0.5)
+        self.assertRaisesRegex(TypeError, "advertise", self.client.elect, self.name, self.fail, tag="primary")
+        self.assertRaisesRegex(TypeError, "pair", self.client.elect, self.name, self.fail, advertise="ab")
+        self.assertRaisesRegex(ValueError, "64", self.client.elect, self.name, self.fail, advertise=("a", "b"), tag="")
 
     def test_bad_settings_fail_at_once_and_show_no_secret(self) -> None:
         for cell in ["", "host", "http://a:1,https://b:1", "http://a:99999", "https://me:secret@a:1", "http://a:1/v1"]:

@@ -91,6 +91,14 @@ func run(ctx context.Context, verb, name, second, third string) (any, error) {
 		return "ok", part{name, second}.hold(ctx, third)
 	case "stand":
 		return "ok", part{name, second}.stand(ctx, third != "")
+	case "advertise":
+		return "ok", part{name, second}.advertise(ctx, third)
+	case "once":
+		return "ok", part{name, second}.once(ctx, third)
+	case "cancel":
+		cancel, _ := jobs.Load(name)
+		cancel.(context.CancelFunc)()
+		return "ok", nil
 	case "cycle":
 		return "ok", cycle(ctx, name, second)
 	case "many":

@@ -7,14 +7,19 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"lockservice.invalid/lockservice"
 )
 
-// A part is a holder or a candidate whose work follows orders. Part.java has them.
+// A part is a holder, a candidate or the caller of a job, whose work follows orders. Part.java has them.
 type part struct{ name, id string }
+
+// jobs has a context.CancelFunc for the id of each part that has called Once.
+var jobs sync.Map
 
 type ownError struct{ cause error }
 
@@ -40,6 +45,58 @@ func (p part) stand(ctx context.Context, retries bool) error {
 		options = append(options, lockservice.RetryOnError())
 	}
 	return p.ended(client.Elect(ctx, p.name, p.work, options...))
+}
+
+func (p part) advertise(ctx context.Context, words string) error {
+	instance, tag, hasTag := strings.Cut(words, ",")
+	options := []lockservice.LockOption{lockservice.Advertise(registration.Load()), lockservice.RetryOnError()}
+	if service, id, isNamed := strings.Cut(instance, "/"); isNamed {
+		options[0] = lockservice.AdvertiseInstance(service, id)
+	}
+	if hasTag {
+		options = append(options, lockservice.LeaderTag(tag))
+	}
+	return p.ended(client.Elect(ctx, p.name, p.work, options...))
+}
+
+func (p part) once(ctx context.Context, words string) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	jobs.Store(p.id, cancel)
+	ranHere, err := client.Once(ctx, p.name, tickOf(words), func(ctx context.Context, run *lockservice.JobRun) error {
+		fmt.Println(p.id, "runs", run.Lock.Token, run.Tick, run.Attempt, time.Now().UnixMilli())
+		return p.work(ctx, run.Lock)
+	})
+	if errors.As(err, &ownError{}) {
+		fmt.Println(p.id, "cause own")
+	}
+	var result any = ranHere
+	if failed := (&lockservice.Error{Code: "cancelled"}); errors.As(err, &failed) || errors.Is(err, context.Canceled) {
+		result = fmt.Sprint("error ", failed.Code, " ", err)
+	} else if err != nil {
+		result = outcome(err)
+	}
+	_, err = fmt.Println(p.id, "ended", result)
+	return err
+}
+
+func tickOf(words string) (tick lockservice.Tick) {
+	for _, word := range strings.Split(words, ",") {
+		key, value, _ := strings.Cut(word, "=")
+		switch number, _ := strconv.Atoi(value); {
+		case key == "tick":
+			tick = lockservice.TickNumber(int64(number))
+		case key == "every" && tick == lockservice.Tick{}:
+			tick = lockservice.Every(ms(value))
+		case key == "every":
+			tick = tick.NextIn(ms(value))
+		case key == "attempts":
+			tick = tick.MaxAttempts(number)
+		case key == "wait":
+			tick = tick.WaitAtMost(ms(value))
+		}
+	}
+	return tick
 }
 
 func (p part) ended(err error) error {
