@@ -176,7 +176,7 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <test>ScenariosTest,SecuredScenariosTest#*Token*</test>
+                  <test>ScenariosTest,JobScenariosTest,AdvertisedLeaderScenariosTest,SecuredScenariosTest#*Token*</test>
                   <groups>any() | none()</groups>
                   <!-- The first run of these classes has its reports in surefire-reports. -->
                   <reportsDirectory>${project.build.directory}/failsafe-reports</reportsDirectory>

@@ -25,6 +25,9 @@ import java.util.regex.Pattern;
  * nest NAME FILE                 the same without "looks". Then it takes NAME-inner too, and writes NAME-data
  * hold NAME PART [WAIT_MS]       a block whose work follows the orders of a {@link Part}
  * stand NAME PART [retry]        a candidate with such work
+ * advertise NAME PART ID[,TAG]   the same with "retry", which advertises SERVICE/INSTANCE, or with "-" the last registration
+ * once NAME PART OPTIONS         a job with such work. OPTIONS has some of tick=N,every=MS,attempts=N,wait=MS, in this order
+ * cancel PART                    cancels that call of once, or interrupts its thread. In Python, this needs asyncio
  * cycle NAME COUNT               takes and releases a lock so often
  * many PREFIX COUNT              takes so many locks, and keeps them. Prints "lost" for each that it loses
  * remaining                      the milliseconds for which the last lock is certainly held
@@ -57,8 +60,8 @@ import java.util.regex.Pattern;
  * variable DRIVER_DISCOVERS is 1. If DRIVER_HTTP is 1, Python, Go and Node use no channel. If DRIVER_BACKGROUND is 1, a library starts in
  * the background.
  *
- * <p>The driver of lockctl has only work, hold, stand, elect, register, follow, read, watch and close. It prints no result for hold, stand
- * and register.
+ * <p>The driver of lockctl has only work, hold, stand, once, elect, register, follow, read, watch and close. It prints no result for hold,
+ * stand, once and register.
  */
 final class Driver implements AutoCloseable {
 

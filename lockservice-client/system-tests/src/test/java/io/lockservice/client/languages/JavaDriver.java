@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class JavaDriver {
 
     private final LockService cell;
     private final AtomicReference<@Nullable UnknownOutcomeException> unknown = new AtomicReference<>();
+    private final Map<String, Thread> jobs = new ConcurrentHashMap<>();
     private volatile @Nullable Hold held;
     private volatile @Nullable Registration registration;
 
@@ -119,7 +121,15 @@ final class JavaDriver {
             case "work" -> work(name, Path.of(second), !third.isEmpty());
             case "nest" -> nest(name, Path.of(second));
             case "hold" -> new JavaPart(cell, name, second).hold(third);
-            case "stand" -> new JavaPart(cell, name, second).stand(!third.isEmpty());
+            case "stand" ->
+                new JavaPart(cell, name, second)
+                        .stand(third.isEmpty() ? new LockOption[0] : new LockOption[] {LockOption.retryOnError()});
+            case "advertise" -> new JavaPart(cell, name, second).stand(advertisement(third), LockOption.retryOnError());
+            case "once" -> {
+                jobs.put(second, Thread.currentThread());
+                new JavaPart(cell, name, second).once(third);
+            }
+            case "cancel" -> Objects.requireNonNull(jobs.get(name)).interrupt();
             case "cycle" -> cycle(name, Integer.parseInt(second));
             case "many" -> many(name, Integer.parseInt(second));
             case "close" -> cell.close();
@@ -158,6 +168,15 @@ final class JavaDriver {
 
     private Registration registration() {
         return Objects.requireNonNull(registration);
+    }
+
+    private LockOption advertisement(String words) {
+        String[] parts = words.split("[/,]", -1);
+        return switch (parts.length) {
+            case 1 -> LockOption.advertise(registration());
+            case 2 -> LockOption.advertise(parts[0], parts[1]);
+            default -> LockOption.advertise(parts[0], parts[1], parts[2]);
+        };
     }
 
     private CompletableFuture<Void> report(String status, String reason) {

@@ -2,17 +2,22 @@ package io.lockservice.client.languages;
 
 import io.lockservice.CellException;
 import io.lockservice.Hold;
+import io.lockservice.JobRun;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
+import io.lockservice.Tick;
 import io.lockservice.WriteOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands {@code hold} and {@code stand} of the {@link JavaDriver}. {@link Part} has the orders of their work. */
+/** The commands {@code hold}, {@code stand}, {@code advertise} and {@code once} of the {@link JavaDriver}. {@link Part} has the orders of their work. */
 record JavaPart(LockService cell, String name, String id) {
     private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -27,18 +32,50 @@ record JavaPart(LockService cell, String name, String id) {
         say("ended ok");
     }
 
-    void stand(boolean retries) {
+    void stand(LockOption... options) {
         try {
-            cell.elect(name, this::work, retries ? new LockOption[] {LockOption.retryOnError()} : new LockOption[0]);
+            cell.elect(name, this::work, options);
             say("ended ok");
         } catch (Exception e) {
             say("ended " + describe(e));
         }
     }
 
+    void once(String words) {
+        try {
+            say("ended " + cell.once(name, tickOf(words), this::run));
+        } catch (InterruptedException e) {
+            say("ended error cancelled");
+        } catch (RuntimeException e) {
+            if (e.getCause() instanceof OwnException
+                    || Stream.of(e.getSuppressed()).anyMatch(OwnException.class::isInstance)) {
+                say("cause own");
+            }
+            say("ended " + describe(e));
+        }
+    }
+
+    private static Tick tickOf(String words) {
+        Map<String, Long> given = Stream.of(words.split(",", -1))
+                .map(word -> word.split("=", -1))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> Long.valueOf(pair[1])));
+        Duration period = Duration.ofMillis(given.getOrDefault("every", 0L));
+        Long number = given.get("tick");
+        Long attempts = given.get("attempts");
+        Long waitMs = given.get("wait");
+        Tick tick = number == null ? Tick.every(period) : period.isZero() ? Tick.of(number) : Tick.of(number, period);
+        tick = attempts == null ? tick : tick.maxAttempts(attempts.intValue());
+        return waitMs == null ? tick : tick.waitAtMost(Duration.ofMillis(waitMs));
+    }
+
+    private void run(JobRun run) throws IOException, InterruptedException, OwnException {
+        say("runs " + run.hold().token() + " " + run.tick() + " " + run.attempt() + " " + System.currentTimeMillis());
+        work(run.hold());
+    }
+
     private void work(Hold hold) throws IOException, InterruptedException, OwnException {
         say("begins " + hold.token());
-        while (!hold.waitLost(PAUSE)) {
+        while (!isToldSoon(hold)) {
             if (!obey(hold)) {
                 return;
             }
@@ -50,6 +87,18 @@ record JavaPart(LockService cell, String name, String id) {
             } catch (InterruptedException e) {
                 // This work goes on until its order comes, also when its stop time is over.
             }
+        }
+    }
+
+    /** The loss of a job's lock interrupts its thread. */
+    private static boolean isToldSoon(Hold hold) throws InterruptedException {
+        try {
+            return hold.waitLost(PAUSE);
+        } catch (InterruptedException e) {
+            if (hold.isHeld()) {
+                throw e;
+            }
+            return true;
         }
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** The languages that have a client, and how to run their programs. */
 public enum Language {
     PYTHON,
-    /** Python, whose driver runs {@code hold} and {@code stand} on an event loop. */
+    /** Python, whose driver runs the work of each {@link Part} on an event loop. */
     ASYNCIO,
     GO,
     NODE,
@@ -27,6 +27,9 @@ public enum Language {
 
     /** The clients whose drivers know all commands. */
     public static final List<Language> LIBRARIES = List.of(PYTHON, GO, NODE, JAVA);
+
+    /** The libraries, with both of Python's kinds of callback. */
+    static final List<Language> LIBRARY_STYLES = List.of(PYTHON, ASYNCIO, GO, NODE, JAVA);
 
     /** The languages whose client is in the directory of their name. */
     static final List<Language> SMALL = List.of(PYTHON, GO, NODE);

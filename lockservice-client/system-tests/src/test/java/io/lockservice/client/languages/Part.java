@@ -14,16 +14,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * A waiter, holder or candidate in a {@link Driver}. Its work goes on until it is ordered to end, also after a loss. Its id is a path, with
- * which its lines begin:
+ * A waiter, holder, candidate or caller of a job in a {@link Driver}. Its work goes on until it is ordered to end, also after a loss. Its id
+ * is a path, with which its lines begin:
  *
  * <pre>
+ * ID runs TOKEN TICK N MS      attempt N of a job is about to begin, at this time of the wall clock
  * ID begins TOKEN [PROCESS]    the work has begun. Under lockctl it is a process
  * ID told TOKEN                the client has told the work to stop
  * ID wrote TOKEN RESULT        the new version, or "error CODE"
- * ID ended RESULT              the block or the candidacy has ended with "ok" or "error CODE"
+ * ID cause own                 the error of the next line has the work's error "own" attached
+ * ID ended RESULT              the call has ended with "ok" or "error CODE". A library ends a job with "true" or "false" instead of "ok"
  * </pre>
  *
  * <p>The work takes an order from the file {@code ID.TOKEN}, and deletes that. An order has two words. The first says how to write the
@@ -41,7 +44,7 @@ import java.util.regex.Pattern;
 record Part(Driver driver, String name, Path id) {
     private static final String RESULT = "(error \\S+|.*)";
 
-    /** Sends the command {@code hold} or {@code stand}. */
+    /** Sends the command {@code hold}, {@code stand}, {@code advertise} or {@code once}. */
     static Part start(Driver driver, Path directory, String verb, String name, String option) throws IOException {
         Part part = new Part(
                 driver, name, Files.createTempFile(directory, Path.of(name).getFileName() + "-", ""));
@@ -57,6 +60,18 @@ record Part(Driver driver, String name, Path id) {
     /** Returns the token of each run of the work. */
     List<Long> tokens() {
         return lines("begins (\\d+)").stream().map(Long::valueOf).toList();
+    }
+
+    /** A run of a job, as the work has reported it. */
+    record Run(long token, long tick, int attempt, long beganMs) {}
+
+    List<Run> runs() {
+        return lines("runs (.*)").stream()
+                .map(line -> Stream.of(line.split(" ", -1))
+                        .mapToLong(Long::parseLong)
+                        .toArray())
+                .map(numbers -> new Run(numbers[0], numbers[1], (int) numbers[2], numbers[3]))
+                .toList();
     }
 
     /** Returns the token of the last run, or 0 before the first. */

@@ -114,6 +114,35 @@ class ReleasedClientsTest {
         }
     }
 
+    /** Without a wait limit, a call that retried these errors would never end. */
+    @ParameterizedTest
+    @MethodSource("io.lockservice.process.Release#onlyPrevious")
+    void theReleasedCellRejectsJobsAndAdvertisedLeadersAtOnce(Release release, @TempDir Path directory)
+            throws Exception {
+        try (CellProcesses cell = new CellProcesses(directory, "-XX:+UseSerialGC")) {
+            cell.members(1);
+            cell.useRelease(release);
+            cell.start(1);
+            cell.awaitCell(any -> true);
+            var settings = new Driver.Settings(
+                    Duration.ofMinutes(10), Duration.ofMinutes(1), Map.of("LOCKSERVICE_CELL", cell.urls()[0]));
+            try (Drivers drivers = new Drivers(Language.LIBRARY_STYLES, settings)) {
+                drivers.each(driver -> {
+                    String top = "/ls/local/" + driver.language;
+                    for (Part each : List.of(
+                            Part.start(driver, directory, "once", top + "/job", "tick=1"),
+                            Part.start(driver, directory, "advertise", top + "/election", "shop/first"))) {
+                        assertEquals("error not-found", each.awaitResult());
+                        String advice =
+                                driver.language == Language.JAVA ? "no such resource" : "upgrade all its replicas";
+                        assertEquals(1, each.lines("ended .*(" + advice + ")").size());
+                        assertEquals(List.of(), each.tokens());
+                    }
+                });
+            }
+        }
+    }
+
     private static Driver.Settings settings(LockServiceCell cell) {
         return new Driver.Settings(
                 Duration.ofMinutes(10),

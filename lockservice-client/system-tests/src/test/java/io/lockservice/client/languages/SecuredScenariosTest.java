@@ -276,6 +276,10 @@ class SecuredScenariosTest {
             Files.writeString(project.resolve(file), programs.get(0));
             String install = way == 0 ? blocks(language, "").get(0) : commandForPackage(installer);
             Language.shell(project, variables, prepare + "\n" + install);
+            if (language == Language.NODE) {
+                // A build pipeline installs the client from the project's lock file.
+                Language.shell(project, variables, "npm ci");
+            }
             for (int i = 0; i < (way == 0 ? 1 : programs.size()); i++) {
                 Files.writeString(project.resolve(file), programs.get(i));
                 assertEquals(withoutTokens(outputs.get(i)), withoutTokens(Language.shell(project, variables, run)));
