@@ -97,6 +97,12 @@ func (j *job) complete() (ranHere bool, err error) {
 			return false, err
 		}
 		lock, err := j.acquire()
+		if errors.Is(err, ErrLockHeld) {
+			// A host that dies right after its success keeps the lock until its lease expires.
+			if asked, _ := j.ask(nil, j.left); asked.Status == tickCompleted {
+				return false, nil
+			}
+		}
 		if err != nil {
 			return false, err
 		}

@@ -73,7 +73,13 @@ class Job {
         const { note, lockDelayMs, maxHoldMs } = this.#options;
         while ((await this.#ask({}, this.#leftMs, signal)).status !== 'completed') {
             const options = { note, lockDelayMs, maxHoldMs, waitMs: this.#leftMs(), signal };
-            const acquired = await acquire(this.#sessions, this.#name, options, false);
+            const acquired = await acquire(this.#sessions, this.#name, options, false).catch(async (error) => {
+                if (!hasCode(error, 'lock-held')) throw error;
+                // A host that dies right after its success keeps the lock until its lease expires.
+                if ((await this.#ask({}, this.#leftMs, signal)).status !== 'completed') throw error;
+                return undefined;
+            });
+            if (!acquired) return false;
             let result;
             try {
                 const begun = await this.#begin(acquired, signal);

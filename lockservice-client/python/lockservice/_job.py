@@ -17,7 +17,7 @@ from ._callback import Callback
 from ._cell import path_of
 from ._clock import Stopwatch, backoff, pause
 from ._entry import fitted
-from ._errors import Closed, Error, LockLost, OutcomeUnknown, advise_upgrade, without_effect
+from ._errors import Closed, Error, LockHeld, LockLost, OutcomeUnknown, advise_upgrade, without_effect
 from ._lock import Lock, in_thread
 from ._process import start_thread
 from ._replicas import log
@@ -131,7 +131,13 @@ class Job:
     def _begin(self, acquire: Callable[[], Lock]) -> JobRun | None:
         """Waits until a run has begun here. Returns None if the tick is completed."""
         while self._ask({}, self._left)["status"] != "completed":
-            lock, run = acquire(), None
+            try:
+                lock, run = acquire(), None
+            except LockHeld:
+                # A host that dies right after its success keeps the lock until its lease expires.
+                if self._ask({}, self._left)["status"] == "completed":
+                    return None
+                raise
             try:
                 begun = self._ask({"Lockservice-Sequencer": lock.sequencer}, partial(self._left_under, lock))
                 if begun["status"] != "completed":

@@ -46,8 +46,8 @@ public final class JobApi {
      * @param timeMs when the scheduler has started the job, in milliseconds since 1970
      */
     public static ApiCall<TickState> askForTick(String name, Tick tick, long timeMs) {
-        JsonObject body = new JsonObject();
-        tick.number().ifPresentOrElse(number -> body.put("tick", number), () -> body.put("timeMs", timeMs));
+        JsonObject body = JsonObject.of("timeMs", timeMs);
+        tick.number().ifPresent(number -> body.put("tick", number));
         tick.period().ifPresent(period -> body.put("everyMs", period.toMillis()));
         tick.attemptLimit().ifPresent(count -> body.put("maxAttempts", count));
         tick.overdueLimit().ifPresent(time -> body.put("overdueMs", time.toMillis()));

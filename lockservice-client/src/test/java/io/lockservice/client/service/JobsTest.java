@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.CellException;
+import io.lockservice.Hold;
 import io.lockservice.JobWork;
 import io.lockservice.LockBusyException;
 import io.lockservice.LockLostException;
@@ -14,6 +15,7 @@ import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import io.lockservice.Tick;
 import io.lockservice.UnavailableException;
+import io.lockservice.WriteOption;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.virtual.ReplicaMode;
 import io.lockservice.client.virtual.ThreadedProgram;
@@ -167,6 +169,15 @@ class JobsTest {
         assertThat(failureOf(standBy(), 60_000)).isInstanceOf(LockBusyException.class);
         mayEnd.countDown();
         assertTrue(program.finish(first, 5));
+    }
+
+    @Test
+    void aStandbySucceedsIfTheHolderDiesBetweenItsSuccessAndItsRelease() {
+        Hold dead = program.get(() -> own.lock(NAME));
+        program.get(() -> own.request("POST", "/v1/jobs" + NAME, "{\"tick\":7}", WriteOption.fencedBy(dead)));
+        CompletableFuture<Boolean> standby = standBy();
+        program.get(() -> own.request("PUT", "/v1/jobs" + NAME, "{\"succeeded\":true,\"token\":" + dead.token() + "}"));
+        assertFalse(program.finish(standby, 60_000));
     }
 
     @Test

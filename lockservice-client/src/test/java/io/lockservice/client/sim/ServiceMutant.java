@@ -198,7 +198,12 @@ enum ServiceMutant {
             Kind.FORCED_RELEASE,
             "no run has finished|an unfinished run"),
     AN_OUTAGE_SKIPS_A_TICK(
-            "internal/job/JobCall", "|| leftMs() == 0", "|| true", Recipe.SERVICE_JOB, Kind.OUTAGE, "still has time"),
+            "internal/job/JobCall",
+            "|| timeLeftMs.getAsLong() == 0",
+            "|| true",
+            Recipe.SERVICE_JOB,
+            Kind.OUTAGE,
+            "still has time"),
     AN_OLDER_TICK_RUNS_AGAIN(
             "server/http/resource/job/Job",
             "asked < tick ? Status.SUPERSEDED : Status.DUE",

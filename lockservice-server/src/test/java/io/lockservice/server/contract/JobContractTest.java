@@ -176,7 +176,7 @@ final class JobContractTest extends ContractTest {
             POST | {"everyMs":60,"timeMs":1800000000000}       | everyMs
             POST | {"everyMs":60000,"timeMs":1800000000}       | timeMs
             POST | {"everyMs":60000,"timeMs":9000000000000000} | timeMs
-            POST | {"tick":1,"timeMs":1800000000000}           | timeMs
+            POST | {"tick":1,"timeMs":9000000000000000}        | timeMs
             POST | {"tick":-1}                                 | tick
             POST | {"tick":1,"maxAttempts":0}                  | maxAttempts
             PUT  | {"token":1}                                 | succeeded

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class JobCall<H> {
     /** The cell keeps even less of a message. */
     private static final int MAX_MESSAGE_CHARS = 1_000;
+
+    /** A success that is not recorded is repeated, so a run that ends after the time limit still waits out a short outage. */
+    private static final long MIN_RECORDING_NANOS = Duration.ofMinutes(1).toNanos();
 
     /** The lock of the job. */
     public interface Lock<H> {
@@ -70,15 +74,29 @@ public final class JobCall<H> {
     /** Waits until this host has begun a run. The result is the held lock, or null if another host has completed the tick. */
     public Pending<@Nullable H> nextRun() {
         startNanos = Objects.requireNonNullElseGet(startNanos, loop::elapsedNanos);
-        Retried<@Nullable H> next = new Retried<>();
+        Retried<@Nullable H> next = new Retried<>(this::leftMs);
         next.start(
                 Math.min(pauseMs, leftMs()),
                 () -> next.during(client.call(question))
-                        .compose(asked -> asked.isCompleted()
-                                ? Future.succeededFuture()
-                                : next.during(lock.acquire(limit == null ? null : Duration.ofMillis(leftMs())))
-                                        .compose(hold -> begin(next, hold))));
+                        .compose(asked -> asked.isCompleted() ? Future.succeededFuture() : acquire(next)));
         return next.pending();
+    }
+
+    /** A host that dies right after its success keeps the lock until its lease expires. A wait that has failed therefore asks again. */
+    private Future<@Nullable H> acquire(Retried<@Nullable H> next) {
+        return next.during(lock.acquire(limit == null ? null : Duration.ofMillis(leftMs())))
+                .transform(hold -> {
+                    if (hold.succeeded()) {
+                        return begin(next, hold.result());
+                    } else if (next.isOver() || client.retries().isTemporary(hold.cause())) {
+                        return Future.failedFuture(hold.cause());
+                    }
+                    return next.during(client.call(question))
+                            .transform(
+                                    asked -> asked.succeeded() && asked.result().isCompleted()
+                                            ? Future.succeededFuture()
+                                            : Future.failedFuture(hold.cause()));
+                });
     }
 
     /** Keeps the lock only if a run has begun and the caller still waits for it. */
@@ -99,13 +117,15 @@ public final class JobCall<H> {
     }
 
     /**
-     * Records the result of the run, and returns whether that has completed the tick. It tries until the time limit, and at least once.
+     * Records the result of the run, and returns whether that has completed the tick. It tries until the time limit, and for at least a minute.
      *
      * @param failure why the run has failed, or null if it has succeeded
      */
     public Pending<Boolean> record(H hold, @Nullable String failure) {
         ApiCall<TickState> call = JobApi.recordRun(name, lock.token(hold), failure == null ? null : sendable(failure));
-        Retried<Boolean> recorded = new Retried<>();
+        long endNanos = loop.elapsedNanos() + MIN_RECORDING_NANOS;
+        Retried<Boolean> recorded =
+                new Retried<>(() -> Math.max(leftMs(), Loop.ceilMs(endNanos - loop.elapsedNanos())));
         pauseMs = 0;
         recorded.start(
                 0,
@@ -135,8 +155,13 @@ public final class JobCall<H> {
     /** Repeats a sequence of steps after temporary errors. A cancellation also cancels the current step. */
     private final class Retried<T extends @Nullable Object> {
         private final Promise<T> result = Promise.promise();
+        private final LongSupplier timeLeftMs;
         private Runnable cancelStep = () -> {};
         private int failures;
+
+        Retried(LongSupplier timeLeftMs) {
+            this.timeLeftMs = timeLeftMs;
+        }
 
         void start(long delayMs, Supplier<Future<T>> steps) {
             if (delayMs > 0) {
@@ -144,11 +169,13 @@ public final class JobCall<H> {
                 return;
             }
             Future.succeededFuture().compose(_ -> steps.get()).onComplete(result::tryComplete, failure -> {
-                if (isOver() || !client.retries().isTemporary(failure) || leftMs() == 0) {
+                if (isOver() || !client.retries().isTemporary(failure) || timeLeftMs.getAsLong() == 0) {
                     result.tryFail(failure);
                 } else {
                     lock.retrying(failure, ++failures);
-                    start(Math.clamp(client.retries().pauseMs(failures), 1, Math.max(1, leftMs())), steps);
+                    start(
+                            Math.clamp(client.retries().pauseMs(failures), 1, Math.max(1, timeLeftMs.getAsLong())),
+                            steps);
                 }
             });
         }

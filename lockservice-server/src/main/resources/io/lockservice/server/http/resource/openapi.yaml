@@ -3134,7 +3134,7 @@ components:
           maximum: 9007199254740991
           description: >-
             when your scheduler has started the job, in milliseconds since 1970. The cell derives the tick from it, so send the same value in
-            all requests of one start. It may be at most five minutes ahead of the replica's clock
+            all requests of one start. It may be at most five minutes ahead of the replica's clock. With `tick`, it only serves that check
         maxAttempts: {type: integer, minimum: 1, maximum: 1000, description: the number of runs of the tick on all hosts together. Defaults to 3}
         overdueMs:
           type: integer

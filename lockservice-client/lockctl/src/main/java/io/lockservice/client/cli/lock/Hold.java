@@ -113,7 +113,7 @@ final class Hold implements AutoCloseable {
         if (undisturbed && awaitsBackground) {
             undisturbed = running.awaitBackground(processes -> notes.add(
                     "the command has exited, and the lock stays held until its" + " remaining processes exit: "
-                            + processes + "; to leave a daemon running, use --leave-running"));
+                            + processes + "; to leave a daemon running, use `lockctl lock --leave-running`"));
             signal.check();
         }
         if (!undisturbed) {

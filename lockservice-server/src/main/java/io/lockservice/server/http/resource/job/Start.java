@@ -36,9 +36,7 @@ record Start(@Nullable Long tick, long timeMs, long everyMs, int maxAttempts, lo
         int maxAttempts = (int) fields.number("maxAttempts", DEFAULT_ATTEMPTS, 1, MAX_ATTEMPTS);
         long overdueMs = fields.number("overdueMs", everyMs + everyMs / 2, SECOND_MS, MAX_PERIOD_MS);
         fields.finish();
-        if (tick != null && timeMs > 0) {
-            throw fields.refusal("timeMs", "send either tick or timeMs, but not both");
-        } else if (tick == null && (everyMs == 0 || timeMs == 0)) {
+        if (tick == null && (everyMs == 0 || timeMs == 0)) {
             throw fields.refusal(everyMs == 0 ? "everyMs" : "timeMs", "send either tick, or both everyMs and timeMs");
         } else if (timeMs - nowMs > MAX_AHEAD_MS) {
             throw fields.refusal(
@@ -48,7 +46,7 @@ record Start(@Nullable Long tick, long timeMs, long everyMs, int maxAttempts, lo
         } else if (tick == null && timeMs < nowMs / SECOND_MS * 2) {
             throw fields.refusal("timeMs", "timeMs is in milliseconds since 1970, not in seconds");
         }
-        return new Start(tick, timeMs, everyMs, maxAttempts, overdueMs);
+        return new Start(tick, tick == null ? timeMs : 0, everyMs, maxAttempts, overdueMs);
     }
 
     /**
@@ -62,21 +60,25 @@ record Start(@Nullable Long tick, long timeMs, long everyMs, int maxAttempts, lo
         if (tick != null) {
             return tick;
         }
-        long period = everyMs / SECOND_MS;
-        long byClock = (timeMs + Math.min(everyMs / 2, MAX_EARLY_MS)) / SECOND_MS / period * period;
+        long periodStartMs = (timeMs + Math.min(everyMs / 2, MAX_EARLY_MS)) / everyMs * everyMs;
+        long byClock = periodStartMs / SECOND_MS;
         if (job == null || job.timeMs() == 0) {
             return byClock;
         }
         double periodsLater = (double) (timeMs - job.timeMs()) / everyMs;
         if (periodsLater <= -0.75) {
-            return job.tick() + Math.round(periodsLater) * period;
+            return job.tick() + Math.round(periodsLater) * everyMs / SECOND_MS;
         } else if (periodsLater <= -0.25) {
             return Math.min(byClock, job.tick());
         } else if (periodsLater < 0.25) {
             return job.tick();
         } else if (byClock > job.tick()) {
             return byClock;
+        } else if (periodsLater < 0.75) {
+            return job.tick();
         }
-        return periodsLater < 0.75 ? job.tick() : Math.max(job.tick(), byClock + period);
+        long next = (periodStartMs + everyMs) / SECOND_MS;
+        // The latest tick is further ahead only if the job used to have a longer period.
+        return job.tick() > next ? job.tick() + 1 : next;
     }
 }

@@ -89,6 +89,24 @@ final class TicksTest {
     }
 
     @Test
+    void aPeriodNeedNotBeWholeSeconds() {
+        for (long timeMs = MIDNIGHT_MS; timeMs < MIDNIGHT_MS + 150_000; timeMs += 100) {
+            start(timeMs, 1_500);
+        }
+        assertEquals(101, ran.size(), 1);
+    }
+
+    @Test
+    void aShorterPeriodSkipsNoTickAlthoughTheLatestOneIsAhead() {
+        start(MIDNIGHT_MS + HOUR_MS, 24 * HOUR_MS);
+        assertEquals(MIDNIGHT_MS / 1_000 + 86_400, start(MIDNIGHT_MS + 20 * HOUR_MS, 24 * HOUR_MS));
+        for (int hour = 21; hour < 30; hour++) {
+            start(MIDNIGHT_MS + hour * HOUR_MS, HOUR_MS);
+        }
+        assertEquals(2 + 9, ran.size());
+    }
+
+    @Test
     void aCallerThatWasPausedKeepsItsOwnTick() {
         long first = start(MIDNIGHT_MS, HOUR_MS);
         start(MIDNIGHT_MS + HOUR_MS, HOUR_MS);
