@@ -176,7 +176,7 @@ final class WithoutGrantTest {
                 String fakeBefore = askDns(pattern.formatted("fake") + ".test.ls", type);
                 String real = askDns(pattern.formatted("real") + ".test.ls", type);
                 assertFalse(real.contains("hidden"), real);
-                // The serial number in a response is the revision, which changes when a session of another test expires.
+                // The serial number is the revision, which changes when the session of another test expires.
                 if (!fakeBefore.equals(real.replace("real", "fake"))) {
                     assertEquals(askDns(pattern.formatted("fake") + ".test.ls", type), real.replace("real", "fake"));
                 }

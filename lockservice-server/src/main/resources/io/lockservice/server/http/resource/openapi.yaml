@@ -431,7 +431,7 @@ paths:
         required: true
         description: the name of the job's lock, and of the file with its record
         schema: {type: string}
-        example: /ls/local/app/report
+        example: /ls/local/app/leader
       - $ref: '#/components/parameters/Timeout'
     post:
       operationId: beginTick
@@ -441,7 +441,11 @@ paths:
         Without a sequencer, the request changes nothing. With the sequencer of the job's exclusive lock, it begins a run if the tick is
         due. Each grant of the lock can begin one run. You can repeat the request safely, and need no idempotency key.
       parameters:
-        - $ref: '#/components/parameters/Sequencer'
+        - name: Lockservice-Sequencer
+          in: header
+          description: the sequencer of the job's lock
+          schema: {type: string}
+          example: 'x-4-1-1:/ls/local/app/leader'
       requestBody:
         required: true
         content:
@@ -461,7 +465,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/TickState'}
-              example: {name: /ls/local/app/report, tick: 20270131, status: due}
+              example: {name: /ls/local/app/leader, tick: 20270131, status: running, attempt: 1}
         '409': {$ref: '#/components/responses/Problem', description: '`tick-failed`, `tick-superseded` or `not-a-job`'}
         default: {$ref: '#/components/responses/Problem'}
     put:
@@ -476,7 +480,7 @@ paths:
         content:
           application/json:
             schema: {$ref: '#/components/schemas/RunResult'}
-            example: {token: 2, succeeded: true}
+            example: {token: 1, succeeded: true}
       responses:
         '200':
           description: The result is recorded. The status is `completed`, `due` if the tick has attempts left, or `failed`.
