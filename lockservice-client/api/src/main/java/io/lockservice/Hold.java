@@ -89,7 +89,7 @@ public interface Hold extends AutoCloseable {
      * Blocks until the lock is lost, the hold is closed, or the timeout elapses. Use this method instead of {@code Thread.sleep} while you
      * hold the lock.
      *
-     * <p>Inside {@link LeaderWork#lead}, this method clears the interrupt that was caused by the loss or stop that it reports, and returns
+     * <p>Inside {@link LeaderWork#lead} and {@link JobWork#run}, this method clears the interrupt that was caused by the loss or stop that it reports, and returns
      * true instead of throwing an exception.
      *
      * @return true if the lock was lost or the hold was closed, or false if the timeout elapsed first

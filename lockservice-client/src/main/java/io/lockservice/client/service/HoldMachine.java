@@ -154,10 +154,12 @@ final class HoldMachine {
     }
 
     /**
-     * Clears the interrupt that a stop request or a loss has caused. Returns false if neither happened, or the caller is not the leader.
+     * Clears the interrupt that a stop request or a loss has caused. Returns false if neither happened, or the caller runs neither a leader nor a job.
      */
     synchronized boolean clearInterrupt() {
-        boolean isFromClient = reason != null && leader != null && leader.is(Thread.currentThread());
+        Thread caller = Thread.currentThread();
+        boolean isFromClient =
+                leader == null ? hasInterruptedWorker && caller.equals(worker) : reason != null && leader.is(caller);
         if (isFromClient) {
             Thread.interrupted();
         }

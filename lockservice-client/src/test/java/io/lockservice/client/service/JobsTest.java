@@ -120,6 +120,19 @@ class JobsTest {
     }
 
     @Test
+    void waitLostReportsALossInsteadOfItsInterrupt() {
+        Future<Boolean> call = beginOwnRun(run -> {
+            if (run.attempt() == 1) {
+                run.hold().waitLost();
+                runs.add("interrupted: " + Thread.interrupted());
+            }
+        });
+        program.forceRelease(NAME);
+        assertTrue(program.finish(call, 1_000));
+        assertEquals(List.of("own 7.1", "interrupted: false", "own 7.2"), runs);
+    }
+
+    @Test
     void workThatReturnsAfterAnInterruptHasFailed() {
         Future<Boolean> call = beginOwnRun(_ -> Thread.currentThread().interrupt());
         assertThat(failureOf(call, 5)).isInstanceOf(InterruptedException.class);

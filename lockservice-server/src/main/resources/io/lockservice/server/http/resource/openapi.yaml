@@ -483,7 +483,9 @@ paths:
             example: {token: 1, succeeded: true}
       responses:
         '200':
-          description: The result is recorded. The status is `completed`, `due` if the tick has attempts left, or `failed`.
+          description: >-
+            The result is recorded. The status is `completed` if any run has completed the tick, `due` if the tick has attempts left, or
+            `failed`.
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
