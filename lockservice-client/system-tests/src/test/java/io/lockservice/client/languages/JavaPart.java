@@ -75,7 +75,7 @@ record JavaPart(LockService cell, String name, String id) {
 
     private void work(Hold hold) throws IOException, InterruptedException, OwnException {
         say("begins " + hold.token());
-        while (!isToldSoon(hold)) {
+        while (!hold.waitLost(PAUSE)) {
             if (!obey(hold)) {
                 return;
             }
@@ -87,18 +87,6 @@ record JavaPart(LockService cell, String name, String id) {
             } catch (InterruptedException e) {
                 // This work goes on until its order comes, also when its stop time is over.
             }
-        }
-    }
-
-    /** The loss of a job's lock interrupts its thread. */
-    private static boolean isToldSoon(Hold hold) throws InterruptedException {
-        try {
-            return hold.waitLost(PAUSE);
-        } catch (InterruptedException e) {
-            if (hold.isHeld()) {
-                throw e;
-            }
-            return true;
         }
     }
 
