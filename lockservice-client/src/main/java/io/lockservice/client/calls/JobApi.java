@@ -45,7 +45,7 @@ public final class JobApi {
      *
      * @param timeMs when the scheduler has started the job, in milliseconds since 1970
      */
-    public static ApiCall<TickState> askForTick(String name, Tick tick, long timeMs) {
+    public static ApiCall<TickState> beginTick(String name, Tick tick, long timeMs) {
         JsonObject body = JsonObject.of("timeMs", timeMs);
         tick.number().ifPresent(number -> body.put("tick", number));
         tick.period().ifPresent(period -> body.put("everyMs", period.toMillis()));
@@ -61,6 +61,10 @@ public final class JobApi {
                 ApiRequest.of(HttpMethod.PUT, Paths.job(name), false, ApiRequest.Timing.DEFAULT)
                         .json(body),
                 TickState.class);
+    }
+
+    public static ApiCall<Job> getJob(String name) {
+        return ApiCall.of(ApiRequest.get(Paths.job(name)), Job.class);
     }
 
     /** Lists the jobs at or below {@code prefix}. */

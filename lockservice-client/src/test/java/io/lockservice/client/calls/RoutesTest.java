@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.lockservice.Tick;
 import io.lockservice.api.Content;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
@@ -21,6 +22,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -42,6 +44,7 @@ final class RoutesTest {
             CellApi.class,
             EventApi.class,
             HistoryApi.class,
+            JobApi.class,
             LockApi.class,
             NodeApi.class,
             ServiceApi.class,
@@ -62,6 +65,7 @@ final class RoutesTest {
             Map.entry(JsonObject.class, new JsonObject()),
             Map.entry(ApiCall.class, EventApi.readEvents("/ls/local/x", true, 1L, 1)),
             Map.entry(Moment.class, Moment.ofTime(1)),
+            Map.entry(Tick.class, Tick.of(1, Duration.ofHours(1)).maxAttempts(1).overdueAfter(Duration.ofDays(1))),
             Map.entry(LockMode.class, LockMode.SHARED),
             Map.entry(LockCreation.class, LockCreation.NEVER),
             Map.entry(ApiRequest.class, LockApi.acquireLock("/ls/local/x").operation()),

@@ -8,7 +8,6 @@ import io.lockservice.cell.StateMachine;
 import io.lockservice.request.Right;
 import io.lockservice.server.driver.RevisionWaits;
 import io.lockservice.settings.MemoryBudget;
-import io.lockservice.wire.Feature;
 import io.vertx.core.Context;
 import java.util.Collection;
 import java.util.HashMap;
@@ -211,7 +210,7 @@ public final class ServiceView {
 
     /** Whether every replica derives tags from leader marks. Until then, the replicas of a cell would disagree about the leader. */
     public boolean hasLeaderTags() {
-        return state.level().has(Feature.LEADER_TAGS);
+        return state.hasLeaderTags();
     }
 
     /** The leader mark in a file if its sequencer is valid, and otherwise null. This reads the state, even while the view loads. */

@@ -66,7 +66,7 @@ public final class JobCall<H> {
         this.client = client;
         this.loop = client.loop();
         this.name = name;
-        this.question = JobApi.askForTick(name, tick, System.currentTimeMillis());
+        this.question = JobApi.beginTick(name, tick, System.currentTimeMillis());
         this.limit = tick.waitLimit().map(Checked::wait).orElse(null);
         this.lock = lock;
     }
