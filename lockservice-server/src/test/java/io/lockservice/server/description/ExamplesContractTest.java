@@ -22,6 +22,9 @@ import org.junit.jupiter.api.Test;
 final class ExamplesContractTest extends ContractTest {
     private final Map<Object, Object> replied = new HashMap<>();
 
+    /** The fencing token in the latest reply that has one. Other numbers of the examples are sent as they are. */
+    private long token;
+
     @Test
     void everyExampleWorks() {
         List<Integer> ports = FreePorts.take(2);
@@ -97,6 +100,8 @@ final class ExamplesContractTest extends ContractTest {
                 compare(operation, inner, actual.getJsonObject(name));
             } else if (example.getValue(name) instanceof String text) {
                 replied.put(text, actual.getValue(name));
+            } else if (name.equals("token")) {
+                token = actual.getLong(name);
             }
         }
     }
@@ -105,7 +110,7 @@ final class ExamplesContractTest extends ContractTest {
         if (value instanceof JsonObject object) {
             JsonObject changed = new JsonObject();
             object.forEach(each -> changed.put(each.getKey(), asReplied(each.getValue())));
-            return changed;
+            return changed.containsKey("token") ? changed.put("token", token) : changed;
         } else if (value instanceof JsonArray array) {
             return new JsonArray(array.stream().map(this::asReplied).toList());
         }
