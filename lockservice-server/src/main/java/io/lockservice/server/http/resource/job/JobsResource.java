@@ -79,14 +79,17 @@ public record JobsResource(String cell, ReplicaView replica) {
         exchange.read(read, here, Reply.class, (answer, _) -> {
             EventSource source = exchange.events();
             Runnable cancelTimer = source.after(source.timeoutMs(), () -> exchange.fail(BEHIND));
-            source.whenGone(replica.whenApplied(
-                    answer.revision(),
-                    () -> exchange.onEventLoop(() -> {
-                        cancelTimer.run();
-                        if (!exchange.isOver()) {
-                            next.accept(answer);
-                        }
-                    })));
+            Runnable proceed = () -> {
+                cancelTimer.run();
+                if (!exchange.isOver()) {
+                    next.accept(answer);
+                }
+            };
+            Runnable cancelWait = replica.whenApplied(answer.revision(), () -> exchange.onEventLoop(proceed));
+            // Usually the reply has already been sent.
+            if (!exchange.isOver()) {
+                source.whenGone(cancelWait);
+            }
         });
     }
 
