@@ -6,6 +6,7 @@ import io.lockservice.Hold;
 import io.lockservice.LockOption;
 import io.lockservice.LockService;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -37,7 +38,7 @@ public final class Primary {
     }
 
     private void serve(String name) throws IOException, InterruptedException {
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/invoices", request -> request.sendResponseHeaders(writeInvoice() ? 201 : 503, -1));
         server.start();
         LockService cell = LockService.builder().lease(Duration.ofSeconds(5)).connect();
